@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -45,9 +46,11 @@ type Span struct {
 
 // ClientTime divides the time of the clients among their calls, in no order. A call owns the time until the next call of
 // its client, and the last one the time until the load ends. A client is a process number modulo the number of clients;
-// if that is not known, as for a history from elsewhere, there are no spans. The final reads do not count.
+// if that is not known, as for a history from elsewhere, there are no spans. The final reads do not count, and neither do
+// calls that were rate limited. Most workers of an [Application] are idle, so all those of a node count as one client.
 func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 	end, wrong := loadEnd(h, info), res.WrongOps()
+	limits := requestPatience(h, info)
 	return func(yield func(Span) bool) {
 		next := make(map[int]time.Duration) // when the next call of a client begins
 		for i := range slices.Backward(h.Pairs) {
@@ -57,16 +60,22 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 			}
 			all := Span{From: p.Call, To: end, Call: p}
 			client := p.Process % info.Concurrency
+			if info.Application != nil {
+				client = slices.Index(info.Nodes, p.Node)
+			}
 			if begins, ok := next[client]; ok {
 				all.To = begins
 			}
 			next[client] = p.Call
+			if p.RateLimited {
+				continue
+			}
 			if p.Answered() || p.Malformed && wrong[p.Index] {
 				all.Answer = RightAnswer
 				if wrong[p.Index] {
 					all.Answer = WrongAnswer
 				}
-				if p.Return-p.Call > patience+info.Regions.Allowance() {
+				if p.Return-p.Call > max(patience, limits[p.F])+info.Regions.Allowance() {
 					wait := Span{From: p.Call, To: min(p.Return, all.To), Call: p}
 					if all.From = wait.To; !yield(wait) {
 						return
@@ -78,6 +87,14 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
 			}
 		}
 	}
+}
+
+// requestPatience returns what replaces the patience for each request of an application. It is nil for a datastore.
+func requestPatience(h history.History, info RunInfo) map[string]time.Duration {
+	if info.Application == nil {
+		return nil
+	}
+	return impact.Patience(h)
 }
 
 // tally adds up the time of clients, in nanoseconds.

@@ -14,9 +14,10 @@ type Needs struct {
 	Available  float64       // the least share of the clients' time with an answer, from 0 to 1; 0 means any
 	Recovery   time.Duration // the longest time until the system is as available as before a fault; 0 means any
 	P99        time.Duration // the longest 99th percentile of the latency; 0 means any
+	Survivals  []Survival
 }
 
-// ParseNeeds reads what a user requires, such as "linearizable,available=99%,recovery=5s,p99=50ms".
+// ParseNeeds reads what a user requires, such as "linearizable,available=99%,recovery=5s,p99=50ms,read survives cache".
 func ParseNeeds(text string) (Needs, error) {
 	var n Needs
 	for word := range strings.SplitSeq(text, ",") {
@@ -25,6 +26,12 @@ func ParseNeeds(text string) (Needs, error) {
 		var err error
 		switch {
 		case word == "":
+		case isSurvival(word):
+			var need Survival
+			need, err = parseSurvival(word)
+			if !slices.Contains(n.Survivals, need) {
+				n.Survivals = append(n.Survivals, need)
+			}
 		case !figure:
 			err = CheckGuarantee(Guarantee(word))
 			n.Guarantees = append(n.Guarantees, Guarantee(word))
@@ -62,7 +69,7 @@ func parseLimit(text string) (time.Duration, error) {
 
 // String returns the needs as [ParseNeeds] reads them.
 func (n Needs) String() string {
-	needs := words(n.Guarantees)
+	needs := words(n.violable())
 	if n.Available > 0 {
 		needs = append(needs, "available="+strconv.FormatFloat(100*n.Available, 'g', 6, 64)+"%")
 	}
@@ -87,20 +94,29 @@ func (n *Needs) UnmarshalText(text []byte) (err error) {
 // figures reports whether the user requires something that is measured.
 func (n Needs) figures() bool { return n.Available > 0 || n.Recovery > 0 || n.P99 > 0 }
 
-// Given reports whether the user has said what they need.
-func (n Needs) Given() bool { return n.String() != "" }
+// violable returns the requirements that a finding can break.
+func (n Needs) violable() []Guarantee {
+	all := slices.Clone(n.Guarantees)
+	for _, need := range n.Survivals {
+		all = append(all, need.guarantee())
+	}
+	return all
+}
+
+// Given reports whether the user has said what they need, and so accepts all other anomalies. A [Survival] says nothing about those.
+func (n Needs) Given() bool { return len(n.Guarantees) > 0 || n.figures() }
 
 // Met says of each requirement of the user, as [Needs] writes it, whether the run met it. A run without a verdict met none.
 func (res *Results) Met() map[string]Validity {
 	unmet := func(c CoverageRule) bool { return !c.Met }
 	shows := res.Verdict != Unknown && res.Verdict != Error && !slices.ContainsFunc(res.Coverage, unmet)
 	all := map[string]Validity{}
-	for _, g := range res.Require.Guarantees {
+	for _, g := range res.Require.violable() {
 		switch name := string(g); {
 		case g == Nothing:
 		case slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Breaks([]Guarantee{g}) != "" }):
 			all[name] = Invalid
-		case shows && (g.operational() || res.has(g)):
+		case shows && (g.operational() || res.has(g) || isSurvival(name)):
 			all[name] = Valid
 		default:
 			all[name] = Unknown

@@ -44,6 +44,7 @@ func (res *Results) Timeline(h history.History, info RunInfo) availability.Timel
 	}
 	return availability.Of(availability.Run{
 		History: withoutDamagedClients(h), End: loadEnd(h, info), Patience: patience + info.Regions.Allowance(), Wrong: res.WrongOps(),
+		PatienceOf: requestPatience(h, info),
 	})
 }
 
@@ -100,7 +101,7 @@ func isPartial(s history.Strike, info RunInfo) bool {
 // judgeOutages sets [Results].LongOutage to the longest one. Earlier releases did not record how long a failover should take.
 func (res *Results) judgeOutages(rec Recorded) {
 	failover := rec.Info.ExpectedFailover
-	if failover == 0 || res.UnreliableTiming != "" {
+	if failover == 0 || res.UnreliableTiming != "" || rec.Info.Application != nil { // the grid shows the outages of an application
 		return
 	}
 	longest := milliseconds(longOutage(failover))

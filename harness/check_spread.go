@@ -1,6 +1,93 @@
 package harness
 
-// FailureSpread says how the failure of each service of an [Application] affected each request.
-type FailureSpread struct{}
+import (
+	"cmp"
+	"fmt"
+	"slices"
 
-func (res *Results) judgeSpread(rec Recorded) {}
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/rulename"
+)
+
+// FailureSpread says how the failure of each service of an [Application] affected each request. docs/spread.md describes its JSON form.
+// The types of its fields are not part of the API.
+type FailureSpread impact.Grid
+
+// judgeSpread sets [Results].Spread, and checks the requirements and the coverage rule that follow from it.
+func (res *Results) judgeSpread(rec Recorded) {
+	info := rec.Info
+	if err := res.Require.CheckNames(info); err != nil {
+		res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.SurvivalTested, Detail: err.Error()})
+		return
+	}
+	if info.Application == nil {
+		return
+	}
+
+	grid, periods := impact.Measure(impact.Run{
+		History: rec.History, Services: servicesOf(info), Requests: requestNamesOf(info), Timeout: info.OpTimeout,
+		End: cmp.Or(info.UnderLoad.Relieved, loadEnd(rec.History, info)), GaveUp: info.UnderLoad.Relieved > 0,
+		RecoveryTimeout: info.UnderLoad.Timeout, ShowsWork: info.UnderLoad.ShowsWork,
+	})
+	res.Spread = (*FailureSpread)(&grid)
+	for _, need := range res.Require.Survivals {
+		res.judgeSurvival(rec, need, periods)
+	}
+	res.judgeUnnoticed(rec)
+}
+
+// onlyService names the service of an application without roles.
+const onlyService = "server"
+
+func servicesOf(info RunInfo) []impact.Service {
+	if len(info.Roles) == 0 {
+		return []impact.Service{{Name: onlyService, Nodes: info.Nodes, ServesClients: true}}
+	}
+	var services []impact.Service
+	for _, role := range info.Roles {
+		services = append(services, impact.Service{
+			Name: role.Name, Nodes: role.Nodes, ServesClients: role.ServesClients,
+			IsDependency: slices.Contains(info.Application.Dependencies, role.Name),
+		})
+	}
+	return services
+}
+
+// requestNamesOf returns the datatype's operations and the named calls of an application.
+func requestNamesOf(info RunInfo) []string {
+	names := slices.Clone(info.Kinds)
+	for _, request := range info.Application.Requests {
+		if !slices.Contains(names, request.Name) {
+			names = append(names, request.Name)
+		}
+	}
+	return names
+}
+
+// judgeUnnoticed names the untested services. If they include every dependency, the standard faults have shown nothing. Other faults were
+// chosen to answer a narrower question, such as whether a fix works, so their run can pass.
+func (res *Results) judgeUnnoticed(rec Recorded) {
+	untested := res.Spread.Untested
+	if len(untested) == 0 || len(res.Spread.Requests) == 0 {
+		return
+	}
+
+	dependencies := rec.Info.Application.Dependencies
+	isTested := func(service string) bool { return !slices.Contains(untested, service) }
+	isStandard := slices.ContainsFunc(rec.History.Strikes, func(s history.Strike) bool { return s.Paced })
+	if len(dependencies) == 0 || slices.ContainsFunc(dependencies, isTested) || !isStandard {
+		res.Notes = append(res.Notes, fmt.Sprintf("untested, because no request noticed the faults: %s", prose.And(untested)))
+		return
+	}
+
+	example := Survival{Request: res.Spread.Requests[0].Name, Service: dependencies[0]}
+	advice := res.advise("Add a request that uses %s to the plan's calls. If the application has a fallback, state that with %s",
+		example.Service, remedy.Set("require", example.String()))
+	res.requireSensitivity(CoverageRule{
+		Rule:   rulename.DependencyNoticed,
+		Detail: fmt.Sprintf("no request noticed the faults of %s, so every dependency is untested. %s", prose.And(untested), advice),
+	})
+}

@@ -18,6 +18,9 @@ func (res *Results) boundedText() string {
 		return fmt.Sprintf("The system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
 	}
 	text := fmt.Sprintf("After the first fault began, the system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
+	if res.Spread != nil {
+		return text
+	}
 	var worst *FaultResult
 	for i := range res.Faults {
 		f := &res.Faults[i]

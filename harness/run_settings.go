@@ -191,6 +191,10 @@ func (t Test) checkGuarantees() error {
 			return refuse("workload %q %s", t.Workload.Name, CannotCheck(g))
 		}
 	}
+	about := AboutOf(t.Target)
+	if err := t.Require.CheckNames(RunInfo{Application: about.Application, Roles: about.Roles, Kinds: t.Workload.Kinds}); err != nil {
+		return refuse("invalid requirement: %w", err)
+	}
 	return nil
 }
 

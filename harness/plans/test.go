@@ -55,7 +55,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if key := p.negativeKey(); key != "" {
 		return harness.Test{}, advice.Refuse("%s must not be negative", c.key(key))
 	}
-	need, err := c.requirements(p, workload)
+	need, err := c.requirements(p, workload, harness.AboutOf(target))
 	if err != nil {
 		return harness.Test{}, err
 	}
@@ -77,9 +77,12 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	return test, nil
 }
 
-// requirements parses the requirements of a plan, and refuses guarantees that its workload cannot check.
-func (c Parts) requirements(p Plan, workload harness.Workload) (harness.Needs, error) {
+// requirements parses the requirements of a plan, and refuses those that its run cannot check.
+func (c Parts) requirements(p Plan, workload harness.Workload, about harness.About) (harness.Needs, error) {
 	need, err := harness.ParseNeeds(p.Require)
+	if err == nil {
+		err = need.CheckNames(harness.RunInfo{Application: about.Application, Roles: about.Roles, Kinds: workload.Kinds})
+	}
 	if err != nil {
 		return need, advice.Refuse("%s: %v", c.key("require"), err)
 	}

@@ -11,6 +11,12 @@ const (
 	Detected = " would have been detected"
 )
 
+// The rules about the failures of an application's services. Their details include the remedy.
+const (
+	DependencyNoticed = "a request noticed the fault of a dependency"
+	SurvivalTested    = "a request that must survive a failure was tested"
+)
+
 // The rules that a run does not meet if the system did not recover.
 const (
 	Recovered      = "the cluster recovered before the final reads"

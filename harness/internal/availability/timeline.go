@@ -61,6 +61,8 @@ type Run struct {
 	End      time.Duration // of the load
 	Patience time.Duration
 	Wrong    map[int]bool // by the Index of the operation
+	// PatienceOf allows some functions more time than Patience. It may be nil.
+	PatienceOf map[string]time.Duration
 }
 
 // Timeline has the states of the nodes during the load of a run.
@@ -95,7 +97,7 @@ func Of(run Run) Timeline {
 	b := builder{Run: run, changes: faultChanges(run)}
 	for i := range run.History.Pairs {
 		p := &run.History.Pairs[i]
-		if !p.InLoad() || p.Call >= run.End {
+		if !p.InLoad() || p.Call >= run.End || p.RateLimited {
 			continue
 		}
 		if t.nodes[p.Node] == nil {
@@ -171,7 +173,7 @@ func (b builder) sampleOf(p *history.Pair) (s sample, isSample bool) {
 	if p.End >= 0 {
 		s.end = min(max(p.Return, p.Call), b.End)
 	}
-	isSlow := p.Return-p.Call > b.Patience
+	isSlow := p.Return-p.Call > max(b.Patience, b.PatienceOf[p.F])
 
 	switch {
 	case ChangedNothing(p):

@@ -114,7 +114,7 @@ func isOwn() bool {
 // regressionTest returns the test for a run, which requires the guarantees that the run was held to, and no figures. seeds is 0 unless
 // the run was simulated.
 func regressionTest(s repro.KnownViolation, pkg string, own bool, seeds int) ([]byte, error) {
-	s.Plan.Require = harness.Needs{Guarantees: s.Results.Require.Guarantees}.String()
+	s.Plan.Require = harness.Needs{Guarantees: s.Results.Require.Guarantees, Survivals: s.Results.Require.Survivals}.String()
 	s.Plan.Program = "" // the test is another program
 	setup := testSetup{parts: "catalogue.Parts() // the catalogue that main passes to cli.Main"}
 	if own {

@@ -1,0 +1,164 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/rulename"
+)
+
+// Survival requires that an [Application] serves a request during every fault of one service. The finding of a violation has the text of
+// the requirement as its Guarantee.
+type Survival struct{ Request, Service string }
+
+const survives = "survives"
+
+// String returns the requirement as [ParseNeeds] reads it: "browse survives worker".
+func (s Survival) String() string { return s.Request + " " + survives + " " + s.Service }
+
+func (s Survival) guarantee() Guarantee { return Guarantee(s.String()) }
+
+// isSurvival reports whether a requirement is meant as a [Survival]. No other has several words.
+func isSurvival(text string) bool {
+	fields := strings.Fields(text)
+	return slices.Contains(fields, survives) || len(fields) == 3 && Nearest(fields[1], []string{survives}) != ""
+}
+
+func parseSurvival(text string) (Survival, error) {
+	fields := strings.Fields(text)
+	verb := len(fields) - 2
+	if verb < 1 || fields[verb] != survives {
+		return Survival{}, fmt.Errorf(`invalid requirement %q: must be REQUEST survives SERVICE, such as "browse survives db"; `+
+			"separate several with commas", text)
+	}
+	return Survival{Request: strings.Join(fields[:verb], " "), Service: fields[verb+1]}, nil
+}
+
+// column returns the position of the request in [requestNamesOf], or -1. A plan may name an operation with its datatype, as in set.add.
+func (s Survival) column(info RunInfo) int {
+	if at := slices.Index(requestNamesOf(info), s.Request); at >= 0 {
+		return at
+	}
+	_, operation, _ := strings.Cut(s.Request, ".")
+	if info.Application.hasRequest(operation) {
+		return -1
+	}
+	return slices.Index(info.Kinds, operation)
+}
+
+// CheckNames returns an error if a [Survival] names a request or a service that a run does not have. It uses only the run's Application,
+// Roles and Kinds, which are known before the start.
+func (n Needs) CheckNames(info RunInfo) error {
+	for _, need := range n.Survivals {
+		if info.Application == nil {
+			return fmt.Errorf("%q applies only to an application: a plan with named calls, or a Compose service with dependencies", need)
+		}
+		if need.column(info) < 0 {
+			return fmt.Errorf("%q names the %w", need, NoSuch("unknown request", need.Request, requestNamesOf(info)))
+		}
+		if _, err := Find("service", need.Service, servicesOf(info), func(s impact.Service) string { return s.Name }); err != nil {
+			return fmt.Errorf("%q names the %w", need, err)
+		}
+	}
+	return nil
+}
+
+// judgeSurvival adds a finding if a requirement was violated, and otherwise a coverage rule that says whether it was tested.
+func (res *Results) judgeSurvival(rec Recorded, need Survival, periods []impact.Row) {
+	column := need.column(rec.Info)
+	for _, row := range res.Spread.Rows {
+		if row.IsOnly(need.Service) {
+			row.Cells[column].Required = true
+		}
+	}
+	// The user expects these faults to go unnoticed.
+	res.Spread.Untested = slices.DeleteFunc(res.Spread.Untested, func(service string) bool { return service == need.Service })
+
+	usual := res.Spread.Requests[column]
+	periods = slices.DeleteFunc(slices.Clone(periods), func(row impact.Row) bool { return !row.IsOnly(need.Service) })
+	doubt := ""
+	served := 0
+	for _, period := range periods {
+		cell := period.Cells[column]
+		excuse := excuseForCell(cell, rec.Events)
+		if cell.Outcome.IsOutage() && usual.IsHealthy() && excuse == "" {
+			res.Findings = append(res.Findings, survivalFinding(rec, need, usual, period, cell))
+			return
+		}
+		doubt = cmp.Or(doubt, excuse)
+		if cell.Outcome.IsSuccess() {
+			served += cell.Served
+		}
+	}
+
+	switch {
+	case len(periods) == 0:
+		doubt = res.advise("no fault took effect on %s alone; use %s", need.Service, remedy.Set("nemesis", "pause:"+need.Service))
+	case !usual.IsMeasured():
+		doubt = cmp.Or(doubt, fmt.Sprintf("too few %s requests completed without faults; start the first fault later", usual.Name))
+	case !usual.IsHealthy():
+		doubt = fmt.Sprintf("only %s of %s succeeded even without faults", Number(usual.Served), Counted(usual.Sent, usual.Name+" request"))
+	case served == 0 && doubt == "":
+		doubt = res.advise("too few %s requests completed during the faults; use longer faults or a higher %s", usual.Name, remedy.Set("rate"))
+	}
+	rule := CoverageRule{Rule: rulename.SurvivalTested, Met: doubt == ""}
+	rule.Detail = fmt.Sprintf("%q could not be checked, because %s", need, doubt)
+	if rule.Met {
+		rule.Detail = fmt.Sprintf("%s: %s succeeded during its faults", need, Counted(served, "request"))
+	}
+	res.Coverage = append(res.Coverage, rule)
+}
+
+// excuseForCell says why the failed service may not be the reason that requests were not served, or returns "".
+func excuseForCell(cell impact.Cell, events []Event) string {
+	switch {
+	case cell.Outcome == impact.Masked:
+		return fmt.Sprintf("at %s the request had not recovered from another service's fault; leave more time between the faults", At(cell.From))
+	case cell.Outcome == impact.Limited:
+		return "most requests were rate limited; raise the application's limit"
+	case !cell.Outcome.IsOutage():
+		return ""
+	}
+	meanwhile := slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.At < cell.From || e.At-e.For > cell.To })
+	if still := stillness(meanwhile); still != "" {
+		return stoodStill(still)
+	}
+	return waitsByClock(events)
+}
+
+func survivalFinding(rec Recorded, need Survival, usual impact.Request, period impact.Row, cell impact.Cell) Finding {
+	verb := map[impact.Outcome]string{impact.Hung: "hung", impact.Failed: "failed", impact.Pending: "were left pending"}[cell.Outcome]
+	strikes := rec.History.Strikes
+	strike := strikes[slices.IndexFunc(strikes, func(s history.Strike) bool { return s.ID == period.Faults[0] })]
+
+	// The name tells the requirements apart, so that neither shrink nor a nightly run takes one violation for another.
+	f := Finding{
+		Name: usual.Name + " depends on " + need.Service, Guarantee: need.guarantee(), Check: impact.Check,
+		Count: cell.Sent - cell.Served, Of: cell.Sent, Impossible: -1,
+	}
+	f.Summary = fmt.Sprintf("%s of %s %s while %s %s", Number(f.Count), Counted(f.Of, usual.Name+" request"), verb, need.Service, stateDuring(strike))
+	f.Explanation = fmt.Sprintf("Without faults, %s of %s succeeded, typically in %s.", Number(usual.Served), Number(usual.Sent), HowLong(usual.Median))
+	f.show(operationsOf(Proof{Ops: cell.Examples}, rec.History), strikes)
+	f.attach(rec.Events)
+	f.Faults = period.Faults
+	f.At = cell.To // only the whole period shows that too few requests were served
+	return f
+}
+
+// stateDuring completes a clause about the service that a fault hit.
+func stateDuring(s history.Strike) string {
+	switch {
+	case s.Effects.Pauses:
+		return "was paused"
+	case s.Effects.Restarts:
+		return "was down"
+	case len(s.Sides) > 0:
+		return "was unreachable"
+	}
+	return "had the fault " + s.Fault
+}
