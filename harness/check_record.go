@@ -181,6 +181,8 @@ type RunInfo struct {
 	Accesses history.Accesses `json:"accesses,omitempty"`
 	// Application is that of the target's [About].
 	Application *Application `json:"application,omitempty"`
+	// LongestRead is how many elements a read of an Application's set or list was seen to return before the load.
+	LongestRead int `json:"longest_read,omitempty"`
 	// UnderLoad is set for an Application whose load has begun.
 	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
 	// Invariants has an entry for each invariant of the target's [About].

@@ -132,6 +132,7 @@ func prepare(test Test) (Test, [][]Strike, error) {
 	if err != nil {
 		return test, nil, err
 	}
+	test.Workload = test.Workload.forApplication(AboutOf(test.Target).Application)
 	if err := test.checkOperations(); err != nil {
 		return test, nil, err
 	}
