@@ -53,8 +53,9 @@ func idleFaults(rec Recorded) []idleFault {
 			f.tried = f.tried || !s.CutShort()
 		}
 		switch {
-		case s.Paced && s.Optional && s.Struck() && rec.Info.Application != nil:
-			f.named = true // a power loss that misses a dependency's files still tests the connections of its users
+		case s.Paced && s.Struck() && rec.Info.Application != nil:
+			// The spread names an unused service, and a power loss that misses a dependency's files still tests its users.
+			f.named = true
 		case s.Paced: // only a host that cannot inject it is an excuse
 			f.named = true
 			f.due = f.due || !s.Optional || s.State != history.Skipped

@@ -15,7 +15,7 @@ const replicaPauses = 5
 // pauseJitter varies the long faults with the seed, so that they do not always end at the same phase of a periodic job.
 const pauseJitter = time.Second
 
-// addForApplication visits every service. The power losses come last, because a dependency may not start again after one.
+// addForApplication visits every service. The partitions come last, because a restart would erase the stale entries that they leave in a cache.
 func (s *Standard) addForApplication(about harness.About, powerLoss func(Targets) harness.Fault, untilFailover time.Duration) {
 	var dependencies, users []group
 	for _, role := range about.Roles {
@@ -49,10 +49,12 @@ func (s *Standard) addForApplication(about harness.About, powerLoss func(Targets
 		s.add(pacing.Observation, Kill(g.member()))
 		s.addLongOutages(g, untilFailover, Kill(g.member()))
 		s.add(briefOutage, Kill(g.member()))
-		s.addLongOutages(g, untilFailover, Partition(Shape(g.member())))
 	}
 	for _, g := range dependencies {
 		s.round = append(s.round, longOutage(powerLoss(g.member())))
+	}
+	for _, g := range dependencies {
+		s.addLongOutages(g, untilFailover, Partition(Shape(g.member())))
 	}
 }
 
