@@ -115,7 +115,7 @@ func (res *Results) holdTo() bool {
 			continue
 		}
 		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
-		f.Required = f.Breaks(res.Require.Guarantees) != ""
+		f.Required = f.Breaks(res.Require.violable()) != ""
 	}
 
 	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return cmp.Or(a.class()-b.class(), a.Rank-b.Rank) })
@@ -202,7 +202,7 @@ func (res *Results) broken(f Finding) string {
 	case res.Target == "" && !f.Required:
 		return fmt.Sprintf("%s, which violates the %s guarantee", f.Summary, f.Breaks(res.Promises))
 	case f.Required:
-		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.Guarantees))
+		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.violable()))
 	case res.ByDefault:
 		return fmt.Sprintf("%s, which violates %s, the guarantee assumed for %s by default", f.Summary, f.Breaks(res.Promises), res.Target)
 	}

@@ -176,7 +176,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Help: "let one client of each node only read, so that reads are tried while the node's other clients are blocked in writes",
 	}, {
 		Name: "require", Traits: key.CommaList | key.Common, Group: key.Run, Page: "verdicts.md#promises-and-requirements",
-		Help: "comma-separated `LIST` of guarantees and limits, such as durable,recovery=5s,p99=50ms, or nothing",
+		Help: "comma-separated `LIST` of guarantees and limits, such as durable,recovery=5s,p99=50ms, or 'REQUEST survives SERVICE', or nothing",
 	}, {
 		Name: "runtime", Traits: key.Server | key.Common, Group: key.Cluster,
 		Page: "design.md#runtimes",

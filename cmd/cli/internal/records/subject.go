@@ -167,8 +167,11 @@ func (l *Library) holdTo(s *Subject, text string) error {
 	if err != nil {
 		return advice.Refuse("--require: %v", err)
 	}
-	if !need.Given() {
+	if need.String() == "" {
 		return nil
+	}
+	if err := need.CheckNames(s.Info); err != nil {
+		return advice.Refuse("--require: %v", err)
 	}
 	for _, g := range need.Guarantees {
 		if !(harness.Workload{Checker: s.checker}).Checks(g) {
