@@ -178,9 +178,12 @@ func withNeeded(ctx context.Context, needed []Guarantee) context.Context {
 }
 
 // IsNeeded reports whether the verdict may depend on a weaker guarantee of a history that lacks the checker's own. A checker should spend
-// little time on the others. Outside of [Judge], every guarantee is needed.
+// little time on the others. Outside of [Judge], every guarantee is needed, except that [ExactlyOnce] must always be named.
 func IsNeeded(ctx context.Context, weaker, own Guarantee) bool {
 	needed, isKnown := ctx.Value(neededKey{}).([]Guarantee)
+	if weaker == ExactlyOnce { // a promise such as ordered-log, which includes it, says nothing about the target's queues
+		return slices.Contains(needed, weaker)
+	}
 	return !isKnown || slices.ContainsFunc(needed, func(g Guarantee) bool { return g != own && g.Includes(weaker) })
 }
 

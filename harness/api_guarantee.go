@@ -46,7 +46,7 @@ const (
 
 // The guarantees of ordered logs with subscribers.
 const (
-	OrderedLog Guarantee = "ordered-log" // all of the others, [Durable] and [DefiniteErrors]
+	OrderedLog Guarantee = "ordered-log" // all of the others, [ExactlyOnce] and [DefiniteErrors]
 	OneOrder   Guarantee = "one-order"
 	Gapless    Guarantee = "gapless"
 	InOrder    Guarantee = "in-order"
@@ -54,6 +54,7 @@ const (
 
 // The guarantees that do not depend on the datatype. Every target promises the last four.
 const (
+	ExactlyOnce    Guarantee = "exactly-once"    // durable, and no write takes effect twice
 	Durable        Guarantee = "durable"         // an acknowledged write is never lost
 	Converges      Guarantee = "converges"       // after the last heal all nodes come to answer alike
 	DefiniteErrors Guarantee = "definite-errors" // an operation that failed has no effect
@@ -73,15 +74,16 @@ const Nothing Guarantee = "nothing"
 // weaker has the guarantees that follow directly from another one. Those of sessions do not follow from Sequential,
 // because they take real time to tell which of two writes is the later one.
 var weaker = map[Guarantee][]Guarantee{
-	Linearizable:       {Sequential, LinearizableWrites, ReadYourWrites, MonotonicReads, Durable, Converges, DefiniteErrors},
-	StrictSerializable: {Serializable, Causal, ReadYourWrites, MonotonicReads, Durable, Converges, DefiniteErrors},
+	Linearizable:       {Sequential, LinearizableWrites, ReadYourWrites, MonotonicReads, ExactlyOnce, Converges, DefiniteErrors},
+	StrictSerializable: {Serializable, Causal, ReadYourWrites, MonotonicReads, ExactlyOnce, Converges, DefiniteErrors},
 	Serializable:       {SnapshotIsolation, RepeatableRead},
 	SnapshotIsolation:  {ReadAtomic},
 	Causal:             {ReadAtomic},
 	RepeatableRead:     {ReadCommitted},
 	ReadAtomic:         {ReadCommitted},
 	ReadCommitted:      {ReadUncommitted},
-	OrderedLog:         {OneOrder, Gapless, InOrder, Durable, DefiniteErrors},
+	OrderedLog:         {OneOrder, Gapless, InOrder, ExactlyOnce, DefiniteErrors},
+	ExactlyOnce:        {Durable},
 	Leases:             {Exclusive, Fencing, Expires},
 }
 
@@ -115,6 +117,7 @@ var documented = [...]struct {
 	{OneOrder, "each record in a log has one offset, each offset has one record, and later writes get higher offsets"},
 	{Gapless, "a subscription to a log skips no record"},
 	{InOrder, "a subscription to a log delivers increasing offsets, beginning at its start"},
+	{ExactlyOnce, "an acknowledged write is never lost, and no write takes effect twice; any order and any delay are allowed"},
 	{Durable, "an acknowledged write is never lost"},
 	{Converges, "after the last fault heals, all nodes eventually agree and have every acknowledged write"},
 	{DefiniteErrors, "an operation that failed has no effect"},

@@ -66,6 +66,17 @@ type Load struct {
 	// write replaces the value of its key, those calls should use new keys, so that they cannot hide a lost write from the final reads.
 	// Only generators may call it.
 	IsOver func() bool
+	// Application is nil unless the target is an [Application].
+	Application *ApplicationLoad
+}
+
+// ApplicationLoad is what generators need to know about an [Application].
+type ApplicationLoad struct {
+	// MaxElements is how many elements may be written to one set or list. Longer reads may be paginated.
+	MaxElements int
+	// Heals returns how many faults have been healed so far. Registers should be replaced after each, because a later write would repair
+	// a stale cache entry.
+	Heals func() int
 }
 
 // Workload says which calls are made, how a client makes them, and how the history is checked. It can be used for many

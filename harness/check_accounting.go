@@ -90,6 +90,9 @@ func (res *Results) account(rec Recorded, check Check, ledger *Ledger) {
 			a.note(p, "the check was inconclusive", false) // its own reason decides the verdict
 		case ledger == nil:
 			a.Checked++ // a checker without a ledger answers for the whole history
+		case !isResponse(&ledger.pairs[i]) && p.Outcome == history.OK: // see [Results.doubtPages]
+			a.Unchecked++
+			a.note(p, "the result may be only one page", false)
 		case !isResponse(&ledger.pairs[i]): // see [Results.doubtRejections]
 			a.Unchecked++
 			a.note(p, "that operation never succeeded", false)

@@ -51,6 +51,15 @@ func lastAnswers(h history.History) history.History {
 // judgeConvergence adds the check of [Converges] to that of a stronger guarantee.
 func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
 	check, verdict := checkConvergence(ctx, rec, checker, budget)
+
+	// The replicas of a datastore may settle on any write of a register. An application that keeps returning an older one has a stale cache.
+	lost := slices.IndexFunc(res.Findings, func(f Finding) bool { return f.Name == LostWrite })
+	if rec.Info.Application != nil && lost >= 0 && check.Verdict == Valid {
+		f := &res.Findings[lost]
+		f.Also = append(slices.Clone(f.Also), Converges)
+		check.Verdict = Invalid
+		check.Reason = f.Summary
+	}
 	res.add(check, verdict.Anomalies, rec.History.Strikes)
 }
 
@@ -62,7 +71,11 @@ func checkConvergence(ctx context.Context, rec Recorded, checker Checker, budget
 		return Check{Name: c.Name(), Guarantee: Converges, Reason: "the run ended before the nodes had time to converge"}, Verdict{}
 	}
 	if rec.Info.Schema != "" && lacksReplicas(rec.Info, checker) {
-		return Check{Name: c.Name(), Guarantee: Converges, Reason: "convergence cannot be checked, because only one node serves clients"}, Verdict{}
+		single, offers := c.(interface{ OnOneNode() Checker })
+		if !offers || rec.Info.Application == nil {
+			return Check{Name: c.Name(), Guarantee: Converges, Reason: "convergence cannot be checked, because only one node serves clients"}, Verdict{}
+		}
+		c = single.OnOneNode()
 	}
 	check, verdict := runChecker(ctx, c, rec.History, budget)
 	if still := stillness(rec.Events); still != "" && check.Verdict == Invalid {

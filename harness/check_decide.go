@@ -16,7 +16,7 @@ func (res *Results) decide() {
 	res.Vacuous = false
 	res.Inconclusive = ""
 	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
-	open := cmp.Or(res.Accounting.doubt(), res.undecided(), res.unmeasured(), res.Unmeasured)
+	open := cmp.Or(res.Accounting.doubt(), res.pagination(), res.undecided(), res.unmeasured(), res.Unmeasured)
 	switch {
 	case broken:
 		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])

@@ -24,6 +24,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 
 	res := newResults(rec)
 	res.noteEvents(rec)
+	rec = res.assumePromises(rec, checker)
 
 	// 1. Count what happened. For a long history this takes as long as the next step, so they run concurrently.
 	var rules []CoverageRule
@@ -43,6 +44,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	counting.Wait()
 	res.Coverage = slices.Insert(rules, 0, res.Coverage...)
 	checked, verdict := res.judgeDamage(ctx, data, verdict, checker, budget)
+	res.judgeDelays(checked, checker)
 	res.attachEvents(rec.Events)
 
 	// 3. Add what the nodes themselves reported.
@@ -65,6 +67,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	// 5. Determine whether the run could have found a violation, and whether its findings can be trusted.
 	res.recordUpgrades(rec)
 	res.judgeOmittedSteps(rec.Events)
+	res.judgeRateLimitedReads(data)
 	res.judgeIdleFaults(rec)
 	res.judgeMembers(rec.Events)
 	res.measurePower(ctx, checked, verdict)
@@ -74,6 +77,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	// 6. Combine all of that into the verdict.
 	res.decide()
 	res.noteDoubtedRejections()
+	res.noteUncheckedPromises(rec)
 	res.noteFinalWait(rec)
 	res.noteUndrained(rec)
 	res.noteJournal(rec)
@@ -130,6 +134,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 		rec.History = withoutSilentReplicas(rec.History)
 	}
 	rec.History = res.doubtRejections(rec)
+	rec.History = res.doubtPages(rec)
 	check, verdict := mainCheck(ctx, rec, checker, budget)
 	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
 	maps.Copy(res.Phrases, verdict.Phrases)
@@ -162,6 +167,8 @@ func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget
 	}
 	if h.Order == history.RealTime { // otherwise the verdict is derived from weaker guarantees
 		ctx = withNeeded(ctx, slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees))
+	} else if slices.Contains(rec.Info.Require.Guarantees, ExactlyOnce) {
+		ctx = withNeeded(ctx, Guarantees())
 	}
 	return checkRecordedOrder(ctx, checker, h, budget, rec.Info.Require.Guarantees)
 }

@@ -192,7 +192,7 @@ func (c *partialCheck) checkable(g Guarantee) bool {
 	switch {
 	case c.h.Order == history.TiedTimes, g == DefiniteErrors:
 		return true
-	case g == Durable:
+	case g == Durable, g == ExactlyOnce:
 		return c.final
 	case g == ReadYourWrites, g == MonotonicReads:
 		return hasSessions(c.h)
@@ -308,6 +308,7 @@ func (c *partialCheck) describeViolation(check *Check) {
 	for _, g := range Guarantees() {
 		switch {
 		case g == check.Guarantee || g == Converges || !check.Guarantee.Includes(g):
+		case g == ExactlyOnce && !slices.Contains(c.required, g): // see [IsNeeded]
 		case c.breaks(g):
 			check.Weaker[g] = Invalid
 		case c.holds(g):

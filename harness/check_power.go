@@ -209,12 +209,15 @@ func (res *Results) requireSensitivity(rule CoverageRule) {
 // concerns reports whether a kind of violations can break what the history is held to. A system that only has to keep
 // what was written may return old values.
 func (res *Results) concerns(kind string) bool {
-	if kind != StaleRead && kind != MissedWrite {
+	mayBeReordered := kind == Reordered && res.Recorded.isRun() && res.Recorded.Info.Application != nil
+	if kind != StaleRead && kind != MissedWrite && !mayBeReordered {
 		return true
 	}
 	return slices.ContainsFunc(slices.Concat(res.Promises, res.Require.Guarantees), func(g Guarantee) bool {
 		switch g {
-		case Durable, Converges, DefiniteErrors, LinearizableWrites, StaysUp, Recovers, OneLeader, SameEntries, Leases, Exclusive, Fencing, Expires,
+		case LinearizableWrites:
+			return mayBeReordered
+		case ExactlyOnce, Durable, Converges, DefiniteErrors, StaysUp, Recovers, OneLeader, SameEntries, Leases, Exclusive, Fencing, Expires,
 			DetectsDamage:
 			return false
 		case Nothing: // then a valid verdict says that nothing at all was wrong

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -25,6 +26,16 @@ func (rec Recorded) mixesRequests() bool {
 	}
 	isOfDatatype := func(p history.Pair) bool { return !a.hasRequest(p.F) }
 	return len(rec.Info.Kinds) > len(a.Requests) || slices.ContainsFunc(rec.History.Pairs, isOfDatatype)
+}
+
+// noteUncheckedPromises says so if a run of only named requests has a promise about data.
+func (res *Results) noteUncheckedPromises(rec Recorded) {
+	a := rec.Info.Application
+	at := slices.IndexFunc(rec.Info.Promises, func(g Guarantee) bool { return g != Nothing && !g.operational() })
+	if at >= 0 && a != nil && len(a.Requests) > 0 && !rec.mixesRequests() {
+		res.Notes = append(res.Notes, fmt.Sprintf("the promise %s was not checked, because that needs the calls of a datatype, such as set.add and read",
+			rec.Info.Promises[at]))
+	}
 }
 
 // withoutRequests returns the record with its [Recorded.WorkloadHistory].

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // finalKey identifies what a final read is about. The input is part of it because a transaction has its keys there.
@@ -128,6 +129,28 @@ func writtenKeys(h history.History) map[string]bool {
 // unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
 // acknowledged write, because nothing can be missing from them.
 func unreadKeys(rec Recorded) []*keyReads {
+	return slices.DeleteFunc(keysWithoutResponse(rec), func(k *keyReads) bool { return k.isRateLimited(rec.Info) })
+}
+
+// isRateLimited reports whether an application's rate limit rejected the last attempt to read a key. Such a key is not unreadable.
+func (k *keyReads) isRateLimited(info RunInfo) bool {
+	return info.Application != nil && k.lastFailure != nil && k.lastFailure.RateLimited
+}
+
+// judgeRateLimitedReads keeps a run from being valid if a rate limit prevented final reads.
+func (res *Results) judgeRateLimitedReads(rec Recorded) {
+	if rec.Info.Application == nil {
+		return
+	}
+	if slices.ContainsFunc(keysWithoutResponse(rec), func(k *keyReads) bool { return k.isRateLimited(rec.Info) }) {
+		const why = "a rate limit kept the final reads from checking every key; raise the application's limit for the test"
+		res.Coverage = slices.DeleteFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == rulename.EveryKey })
+		res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.EveryKey, Detail: why})
+	}
+}
+
+// keysWithoutResponse is [unreadKeys] with the rate-limited keys.
+func keysWithoutResponse(rec Recorded) []*keyReads {
 	unread := slices.DeleteFunc(finalKeys(withoutDamagedNodes(rec), 0), (*keyReads).wasRead)
 	if len(unread) == 0 {
 		return nil

@@ -115,6 +115,23 @@ func (r *run) checkContract(ctx context.Context) error {
 	return nil
 }
 
+// examineApplication lets the target try its named requests, and then measures the reads.
+func (r *run) examineApplication(ctx context.Context) error {
+	if r.info.Application == nil || r.test.NoContract || AboutOf(r.test.Target).NoContract {
+		return nil
+	}
+	tester, canTest := r.test.Target.(interface {
+		TestRequests(context.Context, Test, []Node) error
+	})
+	if canTest {
+		if err := tester.TestRequests(ctx, r.test, r.serving); err != nil {
+			return err
+		}
+	}
+	r.measureReads(ctx)
+	return ctx.Err()
+}
+
 // unverifiedConditions returns the conditional operations of a contract that did not succeed in its results, if there are any.
 func unverifiedConditions(clauses []Clause, results []clauseResult) []string {
 	var unverified []string

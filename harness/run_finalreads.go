@@ -63,6 +63,9 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 	if _, ok := final.(Observer); ok {
 		return r.readAdaptively(ctx, final)
 	}
+	if r.info.Application != nil {
+		return r.readApplication(ctx, final)
+	}
 
 	reads := keep(final)
 	began := time.Now()
@@ -86,7 +89,6 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 		if !complete {
 			return err
 		}
-		h = Recorded{Info: r.info, History: h}.WorkloadHistory()
 		lags := catchUp != nil && catchUp.observe(ctx, h)
 		r.info.CatchingUp = lags && catchUp.isChanging()
 		if !(lags && catchUp.isWorthWaiting(h)) && (!converges || r.agree(ctx, h)) {
@@ -197,11 +199,15 @@ func (c *catchUp) observe(ctx context.Context, h history.History) bool {
 		c.awaitElection(ctx)
 		c.changedAt = time.Now()
 	}
+	c.noteChanges(h)
+	return true
+}
+
+func (c *catchUp) noteChanges(h history.History) {
 	if c.sawNewAnswer(h) {
 		c.longestGap = max(c.longestGap, time.Since(c.changedAt))
 		c.changedAt = time.Now()
 	}
-	return true
 }
 
 // isChanging reports whether the final reads have changed so recently that a missing write cannot count as lost yet.

@@ -2,10 +2,25 @@ package harness
 
 // newGenerators returns the generators of the load and of the final reads.
 func (r *run) newGenerators() (calls, final Generator) {
-	calls, final = r.test.Workload.New(Load{
+	load := Load{
 		Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.finalWorkers(),
 		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations(),
 		IsOver: func() bool { return r.lastRound != nil },
-	})
+	}
+	if r.info.Application != nil {
+		load.EveryNode = true // each node may have a cache of its own
+		load.Application = &ApplicationLoad{MaxElements: maxElements(r.info.LongestRead), Heals: r.countHeals}
+	}
+	calls, final = r.test.Workload.New(load)
 	return withRequests(calls, &r.info), final
+}
+
+func (r *run) countHeals() int {
+	heals := 0
+	for _, s := range r.lanes.snapshot() {
+		if s.End > 0 {
+			heals++
+		}
+	}
+	return heals
 }

@@ -104,6 +104,11 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	rec.History = recent
+	if rec.Info.Application != nil { // an event can change its default promise
+		if rec.Events, err = history.ReadLines[Event](m.folder.Path(store.EventsFile)); err != nil {
+			return false, err
+		}
+	}
 	return m.violates(ctx, rec.withoutRequests()), nil
 }
 
@@ -117,7 +122,14 @@ func (m *Monitor) Close() {
 // violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
 // it breaks is only decided if that matters.
 func (m *Monitor) violates(ctx context.Context, rec Recorded) bool {
-	h := rec.History
+	var ignored Results // the final check reports its notes and doubts
+	rec.Info.Promises = AboutOf(m.test.Target).Promises
+	rec = ignored.assumePromises(rec, m.test.Workload.Checker)
+	h := ignored.doubtPages(rec)
+	if held := slices.Concat(rec.Info.Promises, m.test.Require.Guarantees); slices.Contains(held, ExactlyOnce) {
+		ctx = withNeeded(ctx, held)
+	}
+
 	budget := m.test.Budget
 	if !m.test.FailFast {
 		budget.Time = failFastEvery // a hard key is left to the real check
@@ -127,13 +139,15 @@ func (m *Monitor) violates(ctx context.Context, rec Recorded) bool {
 		if check.Verdict != Invalid {
 			return false
 		}
-		m.found.Store(true)
+		// The final check may take the anomalies of an application for a delay that it allows.
+		if rec.Info.Application == nil || len(rec.Info.Promises) == 0 {
+			m.found.Store(true)
+		}
 		if !m.test.FailFast {
 			return false
 		}
 
-		about := AboutOf(m.test.Target)
-		res := Results{Promises: about.Promises, Exclusions: about.Exclusions, Require: m.test.Require}
+		res := Results{Promises: rec.Info.Promises, Exclusions: AboutOf(m.test.Target).Exclusions, Require: m.test.Require}
 		res.add(check, verdict.Anomalies, h.Strikes)
 		res.excuseLosses(ctx, rec, m.test.Workload.Checker, budget)
 		if res.holdTo() {

@@ -35,6 +35,9 @@ func (r *run) chooseOperations(ctx context.Context) error {
 	if err := r.checkContract(ctx); err != nil {
 		return err
 	}
+	if err := r.examineApplication(ctx); err != nil {
+		return err
+	}
 	// Test.Without comes last. A replay has it set to what the original run found out above, and in virtual time, both runs must do
 	// the same work to get the same history.
 	return r.leaveOutIf(func(f string) bool { return slices.Contains(r.test.Without, f) })

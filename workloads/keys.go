@@ -17,6 +17,9 @@ type keyring struct {
 
 	// isLoadOver is nil if the keys stay in use after the load, or once they have been retired.
 	isLoadOver func() bool
+	// heals is nil if the keys stay in use after a heal. healed is its latest result.
+	heals  func() int
+	healed int
 }
 
 // key is a key in use.
@@ -39,6 +42,21 @@ func (r *keyring) retiringAfter(load harness.Load) *keyring {
 	return r
 }
 
+// retiringAtHeals makes the ring replace all of its keys after each heal: see [harness.ApplicationLoad].Heals.
+func (r *keyring) retiringAtHeals(load *harness.ApplicationLoad) *keyring {
+	r.heals = load.Heals
+	return r
+}
+
+// refund lets a key have one more call, if it is still in use.
+func (r *keyring) refund(name string) {
+	for _, k := range r.keys {
+		if k != nil && k.name() == name {
+			k.left++
+		}
+	}
+}
+
 // pick chooses a key for a call.
 func (r *keyring) pick(rng *rand.Rand) *key { return r.use(rng.IntN(len(r.keys))) }
 
@@ -49,6 +67,10 @@ func (r *keyring) favour(rng *rand.Rand) *key { return r.use(rng.IntN(1 + rng.In
 func (r *keyring) use(i int) *key {
 	if r.isLoadOver != nil && r.isLoadOver() {
 		r.isLoadOver = nil
+		clear(r.keys)
+	}
+	if r.heals != nil && r.heals() > r.healed {
+		r.healed = r.heals()
 		clear(r.keys)
 	}
 

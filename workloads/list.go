@@ -38,8 +38,22 @@ func Append() harness.Workload {
 }
 
 func newAppend(load harness.Load) (calls, final harness.Generator) {
+	if load.Application != nil {
+		return newSmallCollections(load, push)
+	}
 	e := &elementCalls{f: push, ring: newKeyring(load, 5, 200)}
 	return gen.Mix(gen.Func(e.add), gen.Func(e.read)), finalReads(e.ring, load, 1, readKey)
+}
+
+// newSmallCollections returns the generators for the lists or sets of an application, to which the function f adds elements.
+func newSmallCollections(load harness.Load, f string) (calls, final harness.Generator) {
+	e := &elementCalls{f: f, ring: newKeyring(load, 3, load.Application.MaxElements)}
+	reads := gen.Func(func(ask harness.Ask) (harness.Call, bool) {
+		call, more := e.read(ask)
+		e.ring.refund(call.Key) // only elements fill a page
+		return call, more
+	})
+	return forApplication(load, e.ring, gen.Mix(gen.Func(e.add), reads)), finalReads(e.ring, load, 1, readKey)
 }
 
 // elementCalls is the state of calls that add unique numbers to a list, a set or a counter, and read it whole.

@@ -47,11 +47,15 @@ func Register() harness.Workload {
 
 func newRegister(load harness.Load) (calls, final harness.Generator) {
 	r := &registers{ring: newKeyring(load, 5, 200).retiringAfter(load)}
+	if load.Application != nil {
+		// A service may work again before its heal is over, so the keys are also short-lived enough that some end during each fault.
+		r.ring = newKeyring(load, 8, 60).retiringAtHeals(load.Application)
+	}
 	calls = gen.Mix(gen.Weight(2, gen.Func(r.read)), gen.Func(r.write), gen.Func(r.cas))
 	if slices.Contains(load.Without, cas) {
 		calls = gen.Mix(gen.Func(r.read), gen.Func(r.write))
 	}
-	return calls, finalReads(r.ring, load, 1, readKey)
+	return forApplication(load, r.ring, calls), finalReads(r.ring, load, 1, readKey)
 }
 
 // registers is the state of a run's calls.

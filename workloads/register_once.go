@@ -26,7 +26,7 @@ func newRegisterOnce(load harness.Load) (calls, final harness.Generator) {
 	r := &registers{ring: newKeyring(load, 20, 6).retiringAfter(load)}
 	withCAS := !slices.Contains(load.Without, cas)
 	calls = gen.Func(func(ask harness.Ask) (harness.Call, bool) { return r.once(ask, withCAS) })
-	return calls, finalReads(r.ring, load, 1, readKey)
+	return forApplication(load, r.ring, calls), finalReads(r.ring, load, 1, readKey)
 }
 
 // once writes a new key. With others it makes reads, and two compare-and-sets to three of them.

@@ -38,6 +38,9 @@ func Set() harness.Workload {
 }
 
 func newSet(load harness.Load) (calls, final harness.Generator) {
+	if load.Application != nil {
+		return newSmallCollections(load, add)
+	}
 	e := &elementCalls{f: add, ring: newKeyring(load, 3, 300)}
 	return gen.Mix(gen.Weight(4, gen.Func(e.add)), gen.Func(e.read)), finalReads(e.ring, load, 2, readKey)
 }

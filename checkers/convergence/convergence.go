@@ -57,16 +57,22 @@ type Present struct{}
 type Steps func(all []Step, p *history.Pair) ([]Step, error)
 
 // Checker returns the checker of [harness.Converges] for the objects that the steps are about.
-func Checker(steps Steps) harness.Checker { return checker{steps} }
+func Checker(steps Steps) harness.Checker { return checker{steps: steps} }
 
-type checker struct{ steps Steps }
+type checker struct {
+	steps       Steps
+	allowSingle bool
+}
+
+// OnOneNode returns the checker for a system that keeps its copies behind one node, as an application with a cache does.
+func (c checker) OnOneNode() harness.Checker { return checker{steps: c.steps, allowSingle: true} }
 
 func (checker) Name() string { return "converges" }
 
 func (checker) Guarantee() harness.Guarantee { return harness.Converges }
 
 func (c checker) Check(_ context.Context, h history.History) (harness.Verdict, error) {
-	r := reader{steps: c.steps, byKey: map[string]*object{}}
+	r := reader{steps: c.steps, byKey: map[string]*object{}, allowSingle: c.allowSingle}
 	if missing, err := r.read(h); err != nil || missing != "" {
 		return harness.Verdict{Reason: missing}, err
 	}

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -65,6 +66,7 @@ func (c txnChecker) Check(ctx context.Context, in history.History) (harness.Verd
 	decided, within := h.judge(ctx, c.infer(h, found), found)
 	v := h.verdict(c.name, found, c.judgeWeakest(ctx, h, found, decided))
 	within.explain(&v)
+	once.Decide(ctx, &v)
 	v.Plant = c.plant(h)
 	if v.Validity != harness.Unknown {
 		v.Ledger = transactionLedger(in)
@@ -196,7 +198,7 @@ func setInvalid(v *harness.Verdict, decided answers) {
 	v.Validity, v.Reason = harness.Invalid, strings.Join(counts, ", ")
 	v.Weaker = map[harness.Guarantee]harness.Validity{}
 	for _, g := range harness.Guarantees() {
-		if g == harness.StrictSerializable || !harness.StrictSerializable.Includes(g) {
+		if g == harness.StrictSerializable || g == harness.ExactlyOnce || !harness.StrictSerializable.Includes(g) {
 			continue
 		}
 		answer := decided.of(g)

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -64,6 +65,7 @@ func (c checker) Check(ctx context.Context, h history.History) (harness.Verdict,
 	r := &run{checker: c, keys: keys, results: make([]result, len(keys.keys)), started: time.Now(), examples: map[string][]Operation{}}
 	r.check(ctx)
 	v := r.verdict(ctx)
+	once.Decide(ctx, &v)
 	v.Ledger = r.ledger(h)
 	return v, nil
 }

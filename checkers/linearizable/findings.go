@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
@@ -122,6 +123,9 @@ func (r *run) findings(ctx context.Context) {
 		}
 	}
 	if !harness.CheckOptionsOf(ctx).VerdictOnly && len(r.found) > 0 {
+		if once.IsNeeded(ctx) {
+			r.findRepeats(ctx)
+		}
 		r.findWeaker(ctx)
 	}
 	r.summarize()

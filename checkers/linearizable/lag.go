@@ -25,3 +25,13 @@ func (c checker) Lags(h history.History) bool {
 	}
 	return false
 }
+
+// MayBeDelay reports whether writes that become visible late, and in any order, can cause the anomaly with a name.
+func (c checker) MayBeDelay(anomaly string) bool {
+	switch anomaly {
+	case StaleRead, MissedOwnWrite, NonMonotonicRead, CountDown, FalseEmpty, SpuriousFailure, Reordered, IncompatibleOrders,
+		CausalityViolation, PhantomIncrement, NonSequential, NonLinearizable:
+		return c.spec.isQueue() || c.Convergence() != nil // a lock has no final state that could have caught up
+	}
+	return false
+}

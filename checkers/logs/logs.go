@@ -27,6 +27,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -141,6 +142,7 @@ func check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	}
 
 	v := found.verdict(ctx.Err() != nil)
+	once.Decide(ctx, &v)
 	v.Ops = len(h.Pairs)
 	v.Keys = len(r.logs)
 	v.Ledger = ledgerOf(h)

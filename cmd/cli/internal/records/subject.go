@@ -293,6 +293,18 @@ func (c hinting) Check(ctx context.Context, h history.History) (harness.Verdict,
 // Convergence makes it a [harness.Replicated] if the model's checker is one.
 func (c hinting) Convergence() harness.Checker { return harness.Convergence(c.Checker) }
 
+// Lags forwards [harness.LagChecker].
+func (c hinting) Lags(h history.History) bool {
+	lag, knowsLag := c.Checker.(harness.LagChecker)
+	return knowsLag && lag.Lags(h)
+}
+
+// MayBeDelay forwards what the model's checker knows about late writes.
+func (c hinting) MayBeDelay(anomaly string) bool {
+	delays, knowsDelays := c.Checker.(interface{ MayBeDelay(string) bool })
+	return knowsDelays && delays.MayBeDelay(anomaly)
+}
+
 // Accesses forwards the declarations of the model's checker.
 func (c hinting) Accesses() history.Accesses { return harness.AccessesOf(c.Checker) }
 

@@ -1,0 +1,97 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/remedy"
+)
+
+// This file is about an [Application] whose reads are behind its writes for a while, because of a cache, a replica or a worker.
+
+// delayChecker is a [Checker] that can tell the effects of a delay from other anomalies.
+type delayChecker interface {
+	LagChecker
+	// MayBeDelay reports whether writes that become visible late, and in any order, can cause the anomaly with a name.
+	MayBeDelay(anomaly string) bool
+}
+
+// eventualPromises returns what an application with delays should promise, or nil if its datatype has no use for late writes.
+func eventualPromises(checker Checker) []Guarantee {
+	switch {
+	case checker == nil || checker.Guarantee() != Linearizable:
+		return nil
+	case Convergence(checker) != nil:
+		return []Guarantee{ExactlyOnce, Converges}
+	case AccessesOf(checker)["dequeue"] == history.Takes:
+		return []Guarantee{ExactlyOnce}
+	}
+	return nil
+}
+
+// assumePromises returns the record with the promises that its history is held to. An application that has said that it applies writes
+// later is not assumed to show them at once.
+func (res *Results) assumePromises(rec Recorded, checker Checker) Recorded {
+	deferred := slices.IndexFunc(rec.Events, func(e Event) bool { return e.Kind == WritesDeferred })
+	if deferred < 0 || rec.Info.Application == nil || len(rec.Info.Promises) > 0 {
+		return rec
+	}
+	if promises := eventualPromises(checker); promises != nil {
+		rec.Info.Promises = promises
+		res.Promises = promises
+		res.Notes = append(res.Notes, fmt.Sprintf("the application applies writes after its response (%s), so reads may be stale for a while, "+
+			"but each write must take effect exactly once", rec.Events[deferred].Text))
+	}
+	return rec
+}
+
+// judgeDelays handles the findings of an application that were over by the final reads. They are a note if its promises allow them.
+func (res *Results) judgeDelays(rec Recorded, checker Checker) {
+	delays, knowsDelays := checker.(delayChecker)
+	main := &res.Checks[0]
+	if rec.Info.Application == nil || !knowsDelays || main.Verdict != Invalid {
+		return
+	}
+	isDelay := func(f Finding) bool { return delays.MayBeDelay(f.Name) }
+	if !slices.ContainsFunc(res.Findings, isDelay) || main.Weaker[Durable] == Invalid || delays.Lags(rec.History) {
+		return
+	}
+	if promises := eventualPromises(checker); len(rec.Info.Promises) == 0 && promises != nil {
+		res.Notes = append(res.Notes, res.advise("by default, a read must show every write that was acknowledged before it; if a cache, "+
+			`a replica or a background worker is meant to be behind for a while, set "%s"`, remedy.Set("promises", strings.Join(words(promises), ","))))
+	}
+	if main.Weaker[Durable] == Valid && rec.Info.FinalStart > 0 && res.undecided() == "" {
+		res.allowDelays(isDelay)
+	}
+}
+
+// allowDelays replaces the delays that break no promise or requirement by one note.
+func (res *Results) allowDelays(isDelay func(Finding) bool) {
+	held := slices.Concat(res.Promises, res.Require.Guarantees)
+	isAllowed := func(f Finding) bool { return isDelay(f) && f.Breaks(held) == "" }
+	shown := slices.IndexFunc(res.Findings, func(f Finding) bool { return isAllowed(f) && f.Name == StaleRead })
+	if shown < 0 {
+		shown = slices.IndexFunc(res.Findings, isAllowed)
+	}
+	if shown < 0 {
+		return
+	}
+	res.Notes = append(res.Notes, res.Findings[shown].Summary+"; the promises allow that, and the final reads were up to date")
+	res.Findings = slices.DeleteFunc(res.Findings, isAllowed)
+
+	main := &res.Checks[0]
+	if slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Check == main.Name }) {
+		return
+	}
+	main.Verdict = Valid
+	main.Guarantee = Durable
+	main.Reason = "no acknowledged write was lost"
+	if main.Weaker[ExactlyOnce] == Valid {
+		main.Guarantee = ExactlyOnce
+		main.Reason += " or applied twice"
+	}
+	main.Name = string(main.Guarantee)
+	main.Reason += " in " + Counted(main.Ops, "operation")
+}
