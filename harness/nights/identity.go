@@ -14,6 +14,7 @@ import (
 //
 //   - a kind of anomaly: "lost write"
 //   - a crash with its message and its place: "crash (panic: log is empty, in wal.Open)"
+//   - a check of the plan: `failed check "no order ships twice"`
 //   - a cause of an unknown verdict: "inconclusive (no-recovery)"
 type Identity string
 
@@ -30,14 +31,22 @@ func identityOf(kind, detail string) Identity {
 
 // Kind returns the identity without its detail, as in "crash".
 func (id Identity) Kind() string {
-	kind, _, _ := strings.Cut(string(id), " (")
+	kind, _ := id.split()
 	return kind
 }
 
 // Detail returns what tells the outcomes of one kind apart, such as the description of a crash, or "".
 func (id Identity) Detail() string {
-	_, detail, _ := strings.Cut(string(id), " (")
-	return strings.TrimSuffix(detail, ")")
+	_, detail := id.split()
+	return detail
+}
+
+func (id Identity) split() (kind, detail string) {
+	if strings.HasSuffix(string(id), `"`) { // the name of a check may have parentheses
+		return string(id), ""
+	}
+	kind, detail, _ = strings.Cut(string(id), " (")
+	return kind, strings.TrimSuffix(detail, ")")
 }
 
 // Describes reports whether a finding has the identity, or had it in an earlier release. NAME in the identity stands for any word.

@@ -109,11 +109,14 @@ func (p Plan) commands() (lines []string) {
 		if !key.IsSetIn(&p) {
 			continue
 		}
-		value, isText := key.In(&p).Interface().(string)
-		if !isText {
-			value = Command(p.textsOf(key)).String()
+		switch value := key.In(&p).Interface().(type) {
+		case Checks:
+			lines = append(lines, value.commands()...)
+		case string:
+			lines = append(lines, key.Name+": "+strings.TrimSpace(value))
+		default:
+			lines = append(lines, key.Name+": "+strings.TrimSpace(Command(p.textsOf(key)).String()))
 		}
-		lines = append(lines, key.Name+": "+strings.TrimSpace(value))
 	}
 
 	for _, key := range keysThat(plankey.SendsVariables) {

@@ -56,6 +56,9 @@ func restoreContinuations(node *yaml.Node, key string) {
 			restoreContinuations(child, key)
 		case i%2 == 0:
 			restoreContinuations(child, "")
+		case key == "checks": // the keys below it are the user's names
+			child.Value = strings.ReplaceAll(child.Value, wrappedMark, continuedMark)
+			restoreContinuations(child, key)
 		default:
 			childKey := node.Content[i-1].Value
 			// Plan.Text writes a command as a list, and never folds a block.

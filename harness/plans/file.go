@@ -249,6 +249,8 @@ func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) err
 		*field, err = f.items(key, value)
 	case *nights.Accepted:
 		*field, err = f.accepted(value)
+	case *Checks:
+		*field, err = f.checks(value)
 	case *Roles:
 		*field, err = f.roles(value)
 	case *[]nemesis.Line:

@@ -76,6 +76,8 @@ type Plan struct {
 	ManualRecovery string `yaml:"manual_recovery,omitempty"`
 	// Data has further directories of a container that are on its node's disk, as [SERVICE:]DIRECTORY. It also applies to an Image.
 	Data []string `yaml:"data,omitempty"`
+	// Checks are the rules of the project's application.
+	Checks Checks `yaml:"checks,omitempty"`
 
 	Workload      string         `yaml:"workload,omitempty"`
 	Without       []string       `yaml:"without,omitempty"` // operations of the workload to leave out
@@ -323,6 +325,10 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Name: "data", Traits: key.Program | key.Role, Group: key.OwnServer, Page: "compose.md#overrides",
 		Help: "a `DIRECTORY` in a container that disk faults must reach although it is not a volume (repeatable); " +
 			"in a Compose project, write SERVICE:DIRECTORY for a service without clients",
+	}, {
+		Name: "checks", Traits: key.Program | key.Executes | key.Shell, Page: "checks.md",
+		Help: "the rules of a Compose project's application, as a mapping from the name of each to a service with a SQL query that must " +
+			"return no rows, or with a command that must exit with 0",
 	}, {
 		Name: "start_timeout", Traits: key.Server, Group: key.Cluster,
 		Help: "how long to wait for the cluster to become ready (default 1m; 5m with containers, to allow for pulling images)",

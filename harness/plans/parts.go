@@ -113,7 +113,7 @@ func (c Parts) TargetOf(p Plan) (harness.Target, error) {
 		return nil, advice.Refuse("the plan contains a server command, but running commands from plans is not enabled").
 			Try("if you trust the plan, set plans.Parts.Program to program.Target")
 	}
-	if err := p.checkMaelstromRoles(); err != nil {
+	if err := cmp.Or(p.checkMaelstromRoles(), p.validateChecks()); err != nil {
 		return nil, err
 	}
 	if w, err := c.Workload(p.workloadToRun()); err == nil { // an unknown name is reported when the plan becomes a test

@@ -117,7 +117,7 @@ func Join(failure, faults string) string {
 // Split is the inverse of [Join]. The message of a crash, which is in parentheses, may contain any words.
 func Split(key string) (failure string, c Condition, err error) {
 	at := strings.LastIndex(key, separator)
-	if at < 0 || strings.HasSuffix(key, ")") {
+	if at < 0 || strings.HasSuffix(key, ")") || strings.HasSuffix(key, `"`) { // the word is part of a crash or of the name of a check
 		return key, nil, nil
 	}
 	for alternative := range strings.SplitSeq(key[at+len(separator):], " or ") {

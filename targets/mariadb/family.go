@@ -52,6 +52,7 @@ func family() *product.Family {
 		Login:       login,
 		Examine:     examine,
 		IsRejection: isRejection,
+		OpenSession: openSession,
 	}
 }
 

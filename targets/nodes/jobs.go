@@ -67,6 +67,6 @@ func (n *Node) lateJobError(exit State) error {
 	service := n.container().Service
 	err := fmt.Errorf("%s has exited during the run with %s, so it may be a job that had not finished setting up the cluster",
 		n.name, exit.exitReason(true))
-	return advice.Error{Err: err}.
-		Tryf("if it is a job, add %s; otherwise leave it out with %s", remedy.Set("wait-for", service), remedy.Set("omit", service))
+	return advice.Error{Err: err}.Tryf(`if it is a job, add %s; if it tests a rule, move that to "checks"; otherwise leave it out with %s`,
+		remedy.Set("wait-for", service), remedy.Set("omit", service))
 }

@@ -50,6 +50,7 @@ func family() *product.Family {
 		Login:       login,
 		Examine:     examine,
 		IsRejection: isRejection,
+		OpenSession: openSession,
 	}
 }
 
@@ -115,7 +116,6 @@ func dialer(s product.Server, port int) nodes.Dialer {
 
 // optionalValue returns the result of a statement, or "" if the server does not support it.
 func (c conn) optionalValue(ctx context.Context, statement string) (string, error) {
-	const undefinedTable = "42P01"
 	rows, err := c.Query(ctx, statement)
 	said, isServers := errors.AsType[*pgconn.PgError](err)
 	if errors.Is(err, harness.ErrUnsupported) || isServers && said.Code == undefinedTable {

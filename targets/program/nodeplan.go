@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/checks"
 	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/spawner"
@@ -95,6 +96,7 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 	about.Runtimes = runtimes
 	about.Prototype = nodes.Spec{}.Prototype
 	about.Failover = np.plan.Failover
+	about.Invariants = checks.Invariants(np.plan, loginOf(np.clients.Access()))
 	if len(np.plan.Calls) == 0 && len(np.promises) > 0 && np.promises[0].Includes(harness.ReadUncommitted) {
 		about.Recommended.Workload = "list-append"
 	}

@@ -39,6 +39,8 @@ type Family struct {
 	// IsRejection reports whether an error of Examine lasts until the server is configured differently, as that for a wrong password does.
 	// It may be nil.
 	IsRejection func(error) bool
+	// OpenSession is nil unless the servers speak SQL.
+	OpenSession func(context.Context, Server) (Session, error)
 }
 
 // RejectionTimeout is how long a rejected request is retried while a cluster starts. Some entrypoints create the users only after their

@@ -1,0 +1,85 @@
+package harness
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// invariantTrend follows the evaluations of one invariant, to tell pending work from a broken rule.
+type invariantTrend struct {
+	failure   *InvariantFailure // of the latest evaluation without an error
+	err       error             // of the latest evaluation
+	isDecided bool              // the latest evaluation needs no repeat
+
+	errorsSince time.Time
+	progressAt  time.Time // when the failure began, or last became smaller
+	hasCleared  bool      // a failure has gone away
+
+	largest     int  // of the failures, in rows or lines
+	smallest    int  // since the largest
+	hasSumRisen bool // so its numbers do not count remaining work
+}
+
+func (t *invariantTrend) observe(failure *InvariantFailure, err error) {
+	if t.err == nil {
+		t.errorsSince = time.Now()
+	}
+	t.err = err
+
+	switch {
+	case err != nil:
+		t.isDecided = time.Since(t.errorsSince) >= invariantRetryTime
+		return
+	case failure == nil:
+		// Work that has just been done gets one more round to show its duplicates. The system's own jobs may cause brief failures forever.
+		t.isDecided = t.failure == nil || t.hasCleared
+		t.hasCleared = t.hasCleared || t.failure != nil
+	default:
+		hasShrunk := t.observeSize(failure.RowCount + failure.OutputLines)
+		if t.failure == nil || t.observeSum(failure) || hasShrunk || failure.replaces(t.failure) {
+			t.progressAt = time.Now()
+		}
+		t.isDecided = time.Since(t.progressAt) >= redeliveryTime
+	}
+	t.failure = failure
+}
+
+// observeSize reports whether a backlog has reached a new low. A size that only wavers is no progress.
+func (t *invariantTrend) observeSize(size int) (hasShrunk bool) {
+	if size > t.largest || t.failure == nil {
+		t.largest = size
+		t.smallest = size
+	}
+	hasShrunk = size < t.smallest
+	t.smallest = min(t.smallest, size)
+	return hasShrunk
+}
+
+// observeSum reports whether a failure counts down, as count(*) or the length of a queue does.
+func (t *invariantTrend) observeSum(failure *InvariantFailure) (hasFallen bool) {
+	change := failure.sum() - t.failure.sum()
+	t.hasSumRisen = t.hasSumRisen || change > 0
+	return change < 0 && !t.hasSumRisen
+}
+
+// sum adds up the whole numbers in a failure.
+func (f *InvariantFailure) sum() (sum int64) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,;=|(){}", r) }
+	for _, word := range append(slices.Concat(f.Rows...), strings.FieldsFunc(f.Output, isSeparator)...) {
+		if n, err := strconv.ParseUint(word, 10, 32); err == nil {
+			sum += int64(n)
+		}
+	}
+	return sum
+}
+
+// replaces reports whether new rows have taken the place of earlier ones, as happens to a backlog under a LIMIT. The first column
+// identifies a row, because others may change with the time.
+func (f *InvariantFailure) replaces(earlier *InvariantFailure) bool {
+	isGone := func(old []string) bool {
+		return len(old) > 0 && !slices.ContainsFunc(f.Rows, func(row []string) bool { return slices.Index(row, old[0]) == 0 })
+	}
+	return f.RowCount == earlier.RowCount && slices.ContainsFunc(earlier.Rows, isGone)
+}

@@ -1,0 +1,47 @@
+// Package checks runs the checks of a plan in the services of its Compose project.
+package checks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// Invariants returns the checks of a plan. login is the plan's own, which applies to the servers that speak the plan's protocol.
+func Invariants(p plans.Plan, login product.Login) (all []harness.Invariant) {
+	for _, check := range p.Checks {
+		evaluate := func(ctx context.Context, cluster harness.Cluster) (*harness.InvariantFailure, error) {
+			service := cluster.Nodes()[0].(interface{ Cluster() *nodes.Cluster }).Cluster().Service(check.Service)
+			if invariant.IsQuery(check.Text) {
+				return query{text: check.Text, speaks: p.Speaks, login: login}.run(ctx, service)
+			}
+			return onEach(service, func(n *nodes.Node) (*harness.InvariantFailure, error) { return runCommand(ctx, n, check.Text) })
+		}
+		all = append(all, harness.Invariant{Name: check.Name, Text: check.Text, Evaluate: evaluate})
+	}
+	return all
+}
+
+// onEach returns the first failure on any of some nodes, or else the first error.
+func onEach[N interface{ Name() string }](all []N, run func(N) (*harness.InvariantFailure, error)) (_ *harness.InvariantFailure, first error) {
+	for _, n := range all {
+		failure, err := run(n)
+		if err != nil {
+			first = cmp.Or(first, fmt.Errorf("%s: %w", n.Name(), err))
+		} else if failure != nil {
+			failure.Node = n.Name()
+			return failure, nil
+		}
+	}
+	return nil, first
+}
+
+func mistake(format string, args ...any) error {
+	return invariant.Mistake{Err: fmt.Errorf(format, args...)}
+}
