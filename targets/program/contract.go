@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -48,7 +49,7 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 			Tryf("end the command line with -- COMMAND, and use %s or %s",
 				remedy.Set("speaks", "PROTOCOL"), remedy.Set("client", "COMMAND"))
 	}
-	if about.NoContract || test.Workload.Contract == nil {
+	if about.NoContract || test.Workload.Contract == nil && (about.Application == nil || len(about.Application.Requests) == 0) {
 		return advice.Refuse("there is no contract to test for %s with the workload %s", test.Target.Name(), test.Workload.Name).
 			Tryf("choose another %s, such as register", remedy.Set("workload"))
 	}
@@ -58,6 +59,10 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 	secrets := secret.New(secret.NamesInRun(test.Target, test.Env)...)
 	defer func() { err = secrets.Error(err) }()
 
+	if about.Application != nil {
+		test.Workload = withNewValues(test.Workload)
+		test.StartTimeout = cmp.Or(test.StartTimeout, applicationStartTimeout)
+	}
 	extraLine := make(chan error, 1) // it is reported once
 	cluster, err := startForContract(ctx, test, extraLine)
 	if err != nil {
@@ -67,6 +72,10 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 
 	e := examination{test: test, node: writableNode(ctx, test, cluster), secrets: secrets, report: tell}
 	e.tellSetup()
+	e.tellRequests(ctx)
+	if test.Workload.Contract == nil {
+		return ctx.Err()
+	}
 	e.examiner = harness.NewExaminer(test, e.node)
 	defer e.examiner.Close()
 	clauses := test.Workload.Contract(clients.ReservedKey)
@@ -74,7 +83,7 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 
 	// How the built-in clients classify errors does not depend on the user's code.
 	if clients.DependsOnUser(about.Client) {
-		if err := e.underFaults(ctx, clauses[0].Call, clauses[1].Call); err != nil {
+		if err := e.underFaults(ctx, clauses[0].Call); err != nil {
 			return err
 		}
 	}
@@ -85,6 +94,19 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 		e.tell("The client writes exactly one line for each request", extra, nil)
 	}
 	return ctx.Err()
+}
+
+// applicationStartTimeout allows for an application's dependencies and migrations.
+const applicationStartTimeout = 2 * time.Minute
+
+// withNewValues gives each contract of a workload other values, because an application may take a repeated value for a repeated request.
+func withNewValues(w harness.Workload) harness.Workload {
+	const valuesPerContract = 10
+	if from := w.ContractFrom; from != nil {
+		var base atomic.Int64
+		w.Contract = func(key string) []harness.Clause { return from(key, base.Add(valuesPerContract)) }
+	}
+	return w
 }
 
 // startForContract starts the cluster of a test. extraLine receives the error of a client that breaks its protocol.
@@ -116,14 +138,17 @@ const electionTimeout = 5 * time.Second
 func writableNode(ctx context.Context, test harness.Test, cluster harness.Cluster) harness.Node {
 	roles := harness.RolesOf(cluster.Nodes())
 	serving := slices.DeleteFunc(slices.Clone(cluster.Nodes()), func(n harness.Node) bool { return !roles.Serves(n.Name()) })
+	if test.Workload.Contract == nil {
+		return serving[0]
+	}
 
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	if n, err := harness.FirstWritable(ctx, test.Workload, serving, test.OpTimeout); err == nil {
 		return n
 	}
-	if t := speakerOf(test.Target); t != nil { // the server may acknowledge writes with a redirect
-		t.TestRedirects(ctx, test, serving)
+	if cl := clientsOf(test.Target); cl != nil { // the server may acknowledge writes with a redirect
+		cl.TestRedirects(ctx, test, serving)
 	}
 	if n, err := harness.AwaitWritable(ctx, test.Workload, serving, test.OpTimeout); err == nil {
 		return n
@@ -131,13 +156,32 @@ func writableNode(ctx context.Context, test harness.Test, cluster harness.Cluste
 	return serving[0]
 }
 
-// speakerOf returns the program that serves the clients of a target, or nil.
-func speakerOf(of harness.Target) *target {
-	if roles, hasRoles := of.(*roleSet); hasRoles {
-		return roles.speaker
+// clientsOf returns the clients of a user's server, or nil for any other target.
+func clientsOf(of harness.Target) *clients.Clients {
+	switch t := of.(type) {
+	case *target:
+		return t.clients
+	case *roleSet:
+		return t.speaker.clients
+	case *composeTarget:
+		return t.serving.clients
 	}
-	t, _ := of.(*target)
-	return t
+	return nil
+}
+
+// TestRequests is [clients.Clients.TestRequests].
+func (t *target) TestRequests(ctx context.Context, test harness.Test, serving []harness.Node) error {
+	return clientsOf(t).TestRequests(ctx, test, serving)
+}
+
+// TestRequests is [clients.Clients.TestRequests].
+func (s *roleSet) TestRequests(ctx context.Context, test harness.Test, serving []harness.Node) error {
+	return clientsOf(s).TestRequests(ctx, test, serving)
+}
+
+// TestRequests is [clients.Clients.TestRequests].
+func (t *composeTarget) TestRequests(ctx context.Context, test harness.Test, serving []harness.Node) error {
+	return clientsOf(t).TestRequests(ctx, test, serving)
 }
 
 // examination is the state of [Examine].
@@ -160,12 +204,29 @@ func (e examination) tell(rule string, broken error, exchanges []clients.Exchang
 
 // tellSetup shows the requests of "formed". They have succeeded, because the cluster has started.
 func (e examination) tellSetup() {
-	t := speakerOf(e.test.Target)
-	if t == nil {
+	cl := clientsOf(e.test.Target)
+	if cl == nil {
 		return
 	}
-	if exchanges := t.clients.SetupExchanges(nodeOf(e.node)); len(exchanges) > 0 {
+	if exchanges := cl.SetupExchanges(nodeOf(e.node)); len(exchanges) > 0 {
 		e.tell("The requests that set up the cluster succeed", nil, exchanges)
+	}
+}
+
+// tellRequests shows each named call with its responses.
+func (e examination) tellRequests(ctx context.Context) {
+	cl := clientsOf(e.test.Target)
+	if cl == nil {
+		return
+	}
+	for _, trial := range cl.TryRequests(ctx, e.node, e.test.OpTimeout) {
+		var broken error
+		if trial.Err != nil {
+			broken = e.secrets.Error(fmt.Errorf("request   %s\nresponse  %s", trial.Last.Request, trial.Failure()))
+		}
+		if ctx.Err() == nil {
+			e.tell("The request "+trial.Name+" succeeds", broken, trial.Exchanges)
+		}
 	}
 }
 
@@ -207,7 +268,8 @@ func (e examination) whileHealthy(ctx context.Context, clauses []harness.Clause)
 }
 
 // underFaults tests what the client reports when the server is paused, and then when it is killed.
-func (e examination) underFaults(ctx context.Context, read, write harness.Call) error {
+func (e examination) underFaults(ctx context.Context, read harness.Call) error {
+	write := func() harness.Call { return e.test.Workload.Contract(clients.ReservedKey)[1].Call }
 	try := func(rule string, call harness.Call, want ...string) {
 		c := harness.Clause{Rule: rule, Call: call, Want: want}
 		if response, exchanges := e.try(ctx, c); ctx.Err() == nil {
@@ -222,12 +284,12 @@ func (e examination) underFaults(ctx context.Context, read, write harness.Call) 
 	if err := server.(harness.Pauser).Pause(ctx); err != nil {
 		return err
 	}
-	try("A request to a paused server is reported as indeterminate (info)", write, harness.CallUnknown)
+	try("A request to a paused server is reported as indeterminate (info)", write(), harness.CallUnknown)
 
 	if err := server.(harness.Killer).Kill(ctx); err != nil {
 		return err
 	}
-	try("A write to a killed server does not succeed", write, harness.CallFailed, harness.CallUnknown)
+	try("A write to a killed server does not succeed", write(), harness.CallFailed, harness.CallUnknown)
 	try("A read from a killed server returns an error, not an empty result", read, harness.CallFailed, harness.CallUnknown)
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/types/descriptorpb"
 
@@ -57,12 +58,27 @@ func (cl *Clients) readTemplates() (err error) {
 			return err
 		}
 	}
+	if len(p.Calls) == 0 && (cl.headers.Uses("key") || cl.headers.Uses("value")) {
+		return advice.Refuse("{key} and {value} in a header work only with call templates").
+			Tryf("describe the operations with %s", cl.config.Option("calls"))
+	}
 	if len(p.Calls) > 0 {
 		// A plan that did not come through plans.Parts has only the name of its workload.
 		workload := cmp.Or(p.ResolvedWorkload, template.Recommendation(p.Workload))
-		cl.calls, err = template.ParseCalls(p.Calls, template.Protocol(p.Speaks), workload)
+		if cl.calls, err = template.ParseCalls(p.Calls, template.Protocol(p.Speaks), workload, cl.setup...); err != nil {
+			return err
+		}
+		if cl.calls.AssignsIDs() {
+			cl.rules = cl.rules.ForIDs()
+		}
 	}
-	return err
+	return nil
+}
+
+// mayTakeLong reports whether a call needs more time than a request to a datastore.
+func (cl *Clients) mayTakeLong(call template.Call) bool {
+	isResent := func(t *template.Template) bool { return cl.isIdempotent(call, t) }
+	return call.IsNamed() || call.Waits() || slices.ContainsFunc(call.Requests(), isResent)
 }
 
 // checkTemplateKeys refuses the keys that would have no effect.
@@ -106,18 +122,27 @@ func (cl *Clients) templateProtocol() (p nodes.Protocol, err error) {
 }
 
 // useTemplates makes a Spec send the plan's calls instead of the protocol's built-in requests.
-func (cl *Clients) useTemplates(spec *nodes.Spec) {
+func (cl *Clients) useTemplates(spec *nodes.Spec, event func(harness.Event)) {
 	builtInReady := spec.Ready
-	spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) { return cl.newTemplateClient(n), nil }
+	spec.Dial = func(_ context.Context, n *nodes.Node) (harness.Client, error) {
+		c := cl.newTemplateClient(n)
+		c.requester.event = event
+		return c, nil
+	}
 	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
 		c := cl.newTemplateClient(n)
 		defer func() { _ = c.Close() }()
+		if n.Cluster().Workload().Name == template.RequestsWorkload || cl.hasOnlyNamedCalls() {
+			return c.requester.ping(ctx)
+		}
 		if err := cl.respondsTo(ctx, n, c); err != nil || cl.protocol.Name != string(template.Redis) {
 			return err
 		}
 		return ifClustered(cl.stateOf(n).redis, builtInReady)(ctx, n)
 	}
 }
+
+func (cl *Clients) hasOnlyNamedCalls() bool { return len(cl.calls.Named()) == len(cl.calls.All()) }
 
 // ifClustered applies the built-in readiness check to a Redis Cluster, where one key does not show that all shards serve.
 func ifClustered(server *resp.Server, ready func(context.Context, *nodes.Node) error) func(context.Context, *nodes.Node) error {
@@ -149,15 +174,16 @@ func (c call) placeholders() template.Values {
 	return values
 }
 
-// templateClient is a client whose requests are templates. It adds the workload member-set.
+// templateClient is a client whose requests are templates. It adds the workload member-set, and the named calls.
 type templateClient struct {
 	*client
-	calls *template.Calls
+	calls     *template.Calls
+	requester *requester
 }
 
 func (cl *Clients) newTemplateClient(n *nodes.Node) *templateClient {
 	carrier := &templateCarrier{requester: cl.newRequester(n), wantsTokens: n.Cluster().Workload().Datatype == template.FencedLock}
-	return &templateClient{client: &client{carrier: carrier, holder: rand.Text(), quote: cl.quote}, calls: cl.calls}
+	return &templateClient{client: &client{carrier: carrier, holder: rand.Text(), quote: cl.quote}, calls: cl.calls, requester: carrier.requester}
 }
 
 // ServesWorkload reports whether the workload has all the templates that it needs.

@@ -41,6 +41,8 @@ type Config struct {
 type Clients struct {
 	// Secrets redacts what is quoted from responses. Before a cluster starts, it may be replaced with one that knows more secrets.
 	Secrets *secret.Redactor
+	// IsApplication is true if the plan has named calls. The target must set it for any other [harness.Application].
+	IsApplication bool
 
 	plan     plans.Plan
 	config   Config
@@ -62,6 +64,7 @@ func New(p plans.Plan, config Config) (*Clients, error) {
 	if err := cl.chooseProtocol(); err != nil {
 		return nil, err
 	}
+	cl.IsApplication = cl.requests() != nil
 	cl.access = parseLogin(p.Login, config.First)
 	cl.access.Port = cmp.Or(p.Port, cl.protocol.Port)
 	return cl, cmp.Or(cl.readStatusQueries(), cl.readAdmin(), cl.checkSetup(), cl.readTLS())
@@ -155,6 +158,12 @@ func (cl *Clients) About() harness.About {
 	case cl.calls != nil:
 		about.Recommended.Workload = cl.calls.Recommended()[0]
 		about.Operations = cl.calls.Functions()
+		if requests := cl.requests(); requests != nil {
+			about.Application = &harness.Application{Requests: requests}
+		}
+		if slices.ContainsFunc(cl.calls.All(), cl.mayTakeLong) {
+			about.Recommended.OpTimeout = harness.DefaultOpTimeout
+		}
 	case family != nil && !isRegister(cl.protocol.Client):
 		about.Recommended.Workload = family.About.Recommended.Workload
 	}
@@ -186,7 +195,7 @@ func (cl *Clients) Spec(cluster Cluster) nodes.Spec {
 	}
 	spec := protocol.Spec(cl.access)
 	if cl.calls != nil {
-		cl.useTemplates(&spec)
+		cl.useTemplates(&spec, cluster.Event)
 	}
 	spec.TLS = cl.tls
 	if cl.access.Port != 0 { // a role that does not speak may have none

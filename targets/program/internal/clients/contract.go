@@ -42,9 +42,7 @@ func (cl *Clients) SetupExchanges(n *nodes.Node) (all []Exchange) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, result := range s.results {
-		if result.key == "" {
-			all = append(all, result.exchange)
-		}
+		all = append(all, result.exchange)
 	}
 	return all
 }

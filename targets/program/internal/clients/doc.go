@@ -7,4 +7,7 @@
 // Operations are sent by a datastore's built-in client, as HTTP requests (http.go), from templates (calls.go), as Maelstrom messages
 // (maelstrom.go), or by a user's client program that reads and writes lines of JSON (lines.go). All but the first share one set of
 // operations (client.go).
+//
+// An application's templates add named calls (named.go), polls (until.go), resent writes (resend.go), IDs that the server assigns (ids.go),
+// and sessions (session.go).
 package clients

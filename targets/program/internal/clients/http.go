@@ -39,7 +39,7 @@ func (cl *Clients) http() nodes.Protocol {
 		spec.Leader = func(ctx context.Context, n *nodes.Node) (string, error) {
 			w := cl.newWeb(n, a)
 			defer func() { _ = w.Close() }()
-			response, err := w.send(ctx, w.direct, request{template.Request{Method: http.MethodGet, Target: "/leader"}, readOnly})
+			response, err := w.send(ctx, w.direct, request{Request: template.Request{Method: http.MethodGet, Target: "/leader"}, intent: readOnly})
 			if err != nil {
 				return "", err
 			}
@@ -58,6 +58,7 @@ type web struct {
 	direct, routed *http.Transport // to the node that a request names, and to the leader
 	state          *clusterState
 	quote          func([]byte) string
+	headerFor      func(*nodes.Node) http.Header
 
 	lastRequest  request
 	lastResponse *response // nil if none arrived
@@ -66,26 +67,42 @@ type web struct {
 // request is an HTTP request to any node.
 type request struct {
 	template.Request
-	intent intent
+	intent        intent
+	redirects     redirectPolicy
+	cookies       jar
+	isAfterEffect bool // it fetches the page to which a write was redirected
 }
 
 // response is the last response in a chain of redirects.
 type response struct {
-	request    *http.Request
-	status     int
-	body       []byte
-	redirect   template.Redirect
-	unfollowed error // why the request was not sent again, although the redirect asks for that
+	request       *http.Request
+	status        int
+	body          []byte
+	redirect      template.Redirect
+	unfollowed    error // why the request was not sent again, although the redirect asks for that
+	header        http.Header
+	isResult      bool // the redirect is what the template wants
+	firstRedirect int  // its status, or 0
+	visit         template.Visit
 }
 
+// applicationIdleTimeout is below the keep-alive timeouts of common servers, so that no write is sent on a connection that the server is
+// closing. It also frees the threads that an application's many idle clients would hold.
+const applicationIdleTimeout = 900 * time.Millisecond
+
 func (cl *Clients) newWeb(n *nodes.Node, a nodes.Access) *web {
-	return &web{
-		server: n, access: a, state: cl.stateOf(n), quote: cl.quote,
+	w := &web{
+		server: n, access: a, state: cl.stateOf(n), quote: cl.quote, headerFor: cl.newRequester(n).headerFor,
 		direct: transport(func(ctx context.Context, host string) (net.Conn, error) {
 			return dialer(n, n.Cluster().NameOf(host), a.Port, "http/1.1")(ctx)
 		}),
 		routed: transport(func(ctx context.Context, _ string) (net.Conn, error) { return n.Secure(n.DialLeader, "http/1.1")(ctx) }),
 	}
+	if w.state.IsApplication {
+		w.direct.IdleConnTimeout = applicationIdleTimeout
+		w.routed.IdleConnTimeout = applicationIdleTimeout
+	}
+	return w
 }
 
 // dialer connects a client in the region of one node to a port of any node. The protocol is offered if that port expects TLS.
@@ -123,13 +140,16 @@ func (w *web) Close() error {
 func (w *web) LastExchange() (request, response string) {
 	if r := w.lastResponse; r != nil {
 		response = template.HTTPResponse(r.status, r.body).Describe(w.quote)
+		if r.firstRedirect != 0 && w.lastRequest.redirects != asTested && !r.visit.AsksForLogin {
+			response += " (redirected to " + w.quote([]byte(r.visit.To)) + ")"
+		}
 	}
 	return w.lastRequest.String(), response
 }
 
 func (w *web) carry(ctx context.Context, c call) ([]byte, error) {
 	method, path, body := c.request()
-	r := request{template.Request{Method: method, Target: path, Body: body}, hasEffect}
+	r := request{Request: template.Request{Method: method, Target: path, Body: body}, intent: hasEffect}
 	if method == http.MethodGet {
 		r.intent = readOnly
 	}
@@ -184,7 +204,7 @@ const mostRedirects = 5
 // exchange sends a request to the node, and then to its leader if the node responds that it is misdirected.
 func (w *web) exchange(ctx context.Context, r request) (*response, error) {
 	response, err := w.send(ctx, w.direct, r)
-	if err == nil && response.status == http.StatusMisdirectedRequest {
+	if err == nil && response.status == http.StatusMisdirectedRequest && !response.visit.AfterEffect {
 		response, err = w.send(ctx, w.routed, r)
 	}
 	w.lastRequest = r
@@ -195,21 +215,41 @@ func (w *web) exchange(ctx context.Context, r request) (*response, error) {
 // send sends a request to the node, and again to each node of the cluster that a redirect asks for.
 func (w *web) send(ctx context.Context, by *http.Transport, r request) (*response, error) {
 	address := fmt.Sprint("http://", w.server.Name(), ":", w.access.Port, r.Target)
+	var visit template.Visit
+	var firstRedirect int
 	for followed := 0; ; followed++ {
-		request, err := w.newRequest(ctx, address, r)
+		last, to, err := w.sendOnce(ctx, by, address, r)
+		if err != nil && r.isAfterEffect {
+			return nil, indeterminate{err}
+		}
 		if err != nil {
-			return nil, harness.NotApplied(err)
-		}
-		last, to, err := roundTrip(by, request)
-		if err != nil || last.status/100 != 3 {
-			return last, err
-		}
-		if last.redirect, err = w.meaningOf(ctx, w.formOf(last, to), r.intent); err != nil {
 			return nil, err
 		}
 
+		set := cookiesOf(last)
+		r.cookies = r.cookies.with(set)
+		visit.Cookies = append(visit.Cookies, set...)
+		visit.From = cmp.Or(visit.From, last.request.URL.Path)
+		visit.To = last.request.URL.Path
+		visit.AfterEffect = r.isAfterEffect
+		if to != nil {
+			visit.To = to.Path
+			firstRedirect = cmp.Or(firstRedirect, last.status)
+		}
+		last.visit = visit
+		last.firstRedirect = firstRedirect
+		if last.status/100 != 3 {
+			if followed > 0 && last.header.Get("Location") == "" { // so that a later request can refer to it
+				last.header.Set("Location", last.request.URL.RequestURI())
+			}
+			return last, nil
+		}
+
+		next, err := w.interpret(ctx, r, last, to)
 		switch {
-		case last.redirect != template.SendAgain || to == nil:
+		case err != nil:
+			return nil, err
+		case next == nil:
 			return last, nil
 		case !w.isInCluster(to):
 			last.unfollowed = fmt.Errorf("redirected to %s, which is not a server in this cluster", w.quote([]byte(to.Redacted())))
@@ -221,7 +261,24 @@ func (w *web) send(ctx context.Context, by *http.Transport, r request) (*respons
 		to.Scheme = "http" // TLS is the dialer's job
 		address = to.String()
 		by = w.direct
+		r = *next
 	}
+}
+
+// sendOnce returns the response of one node. The location is nil unless that is a valid redirect.
+func (w *web) sendOnce(ctx context.Context, by *http.Transport, address string, r request) (_ *response, location *url.URL, err error) {
+	request, err := w.newRequest(ctx, address, r)
+	if err != nil {
+		return nil, nil, harness.NotApplied(err)
+	}
+	last, location, err := roundTrip(by, request)
+	if err != nil || last.status/100 != 3 {
+		return last, nil, err
+	}
+	if location != nil && (w.state.IsApplication || len(r.cookies)+len(cookiesOf(last)) > 0) {
+		w.localize(location, request)
+	}
+	return last, location, nil
 }
 
 // successLine matches the beginning of a response with a 2xx status.
@@ -255,7 +312,10 @@ func roundTrip(by *http.Transport, request *http.Request) (_ *response, location
 	}
 
 	location, _ = received.Location()
-	return &response{request: request, status: received.StatusCode, body: body}, location, nil
+	if given := received.Header.Get("Location"); location != nil && !strings.Contains(given, "//") {
+		received.Header.Set("Location", location.RequestURI()) // a template cannot resolve a relative one
+	}
+	return &response{request: request, status: received.StatusCode, header: received.Header, body: body}, location, nil
 }
 
 // isInCluster reports whether a URL names the same port on a node of the cluster.
@@ -278,14 +338,23 @@ func (w *web) newRequest(ctx context.Context, address string, r request) (*http.
 	if w.access.User+w.access.Password != "" {
 		request.SetBasicAuth(w.access.User, w.access.Password)
 	}
-	header := w.state.headerFor(w.server)
+	header := w.headerFor(w.server)
 	maps.Copy(request.Header, header)
 	request.Host = cmp.Or(header.Get("Host"), request.Host)
+	r.cookies.addTo(request)
+
+	// An empty body that cannot be rewound would be sent in chunks, which many servers reject. The transport overlooks a name in lower case.
+	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
+		if values := header[name]; values != nil && len(r.Body) == 0 {
+			delete(request.Header, name)
+			request.Header[strings.ToLower(name)] = values
+		}
+	}
 
 	// When a connection breaks, the transport repeats a request that looks idempotent, unless it cannot rewind the body.
 	// A server may well write on GET, and would be blamed for applying the write twice.
 	looksIdempotent := r.Method == http.MethodGet || r.Method == http.MethodHead ||
-		header["Idempotency-Key"] != nil || header["X-Idempotency-Key"] != nil
+		request.Header["Idempotency-Key"] != nil || request.Header["X-Idempotency-Key"] != nil
 	if looksIdempotent && !r.intent.onlyReads() {
 		request.Body = io.NopCloser(bytes.NewReader(r.Body))
 		request.GetBody = nil
@@ -299,6 +368,8 @@ func (w *web) outcome(response *response) ([]byte, error) {
 	switch {
 	case code/100 == 2:
 		return response.body, nil
+	case code == http.StatusTooManyRequests && w.state.IsApplication:
+		return nil, fmt.Errorf("%w: %s", harness.ErrRateLimited, template.HTTPResponse(code, response.body).Describe(w.quote))
 	case response.unfollowed != nil:
 		return nil, fmt.Errorf("%w: %w", harness.ErrNotApplied, response.unfollowed)
 	}

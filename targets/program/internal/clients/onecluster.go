@@ -34,7 +34,8 @@ func (cl *Clients) CheckCluster(ctx context.Context, role *nodes.Cluster, spec n
 		return nil
 	}
 
-	if !cl.plan.NoContract {
+	// The replicas of an application share their dependencies. If one shows a write late or never, that is for the load to find.
+	if !cl.plan.NoContract && !cl.IsApplication {
 		progress("checking that the members form one cluster")
 		trial := linkTrial{test: harness.Test{Workload: cl.probeWorkload(members[0]), OpTimeout: harness.DefaultOpTimeout}}
 		if groups := trial.awaitOneCluster(ctx, members); len(groups) > 1 && ctx.Err() == nil {
@@ -131,7 +132,7 @@ func (l *linkTrial) send(ctx context.Context, from, to *nodes.Node) keyState {
 	writer, reader := harness.NewExaminer(l.test, from), harness.NewExaminer(l.test, to)
 	defer writer.Close()
 	defer reader.Close()
-	if !writeTwice(ctx, writer, contract[1]) {
+	if !writeTwice(ctx, writer, contract[1], contract[1]) {
 		return unobserved
 	}
 

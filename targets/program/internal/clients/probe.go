@@ -19,6 +19,9 @@ func (cl *Clients) respondsTo(ctx context.Context, n *nodes.Node, client harness
 	if errors.Is(err, harness.ErrConditionFailed) || errors.Is(err, harness.ErrUnsupported) || errors.Is(err, harness.ErrMalformed) {
 		return nil // the node responds, and the contract check explains what is wrong with the response
 	}
+	if errors.Is(err, harness.ErrRateLimited) {
+		return nil
+	}
 	return err
 }
 

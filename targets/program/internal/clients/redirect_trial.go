@@ -21,8 +21,6 @@ const (
 	// effectTimeout is how long a trial waits for a write to become visible, and effectInterval how often it looks.
 	effectTimeout  = 500 * time.Millisecond
 	effectInterval = 100 * time.Millisecond
-	// trialWrites is how often a trial writes to a key. The first record of a log may have the offset 0, which no subscription delivers.
-	trialWrites = 2
 )
 
 // TestRedirects finds out whether writes take effect before the redirects that the nodes have sent so far, and reports whether it has
@@ -104,9 +102,9 @@ func (t *redirectTrial) run(ctx context.Context, test harness.Test, serving []ha
 	}
 
 	unfollowed := test.Workload.Contract(key)
-	for sent := range int32(trialWrites) {
-		t.examiners[0].Try(ctx, unfollowed[1])
-		if t.stops.Load() != sent+1 {
+	for sent, write := range []harness.Clause{unfollowed[1], secondWrite(test, key, unfollowed)} {
+		t.examiners[0].Try(ctx, write)
+		if int(t.stops.Load()) != sent+1 {
 			return template.Ambiguous
 		}
 	}
@@ -115,8 +113,9 @@ func (t *redirectTrial) run(ctx context.Context, test harness.Test, serving []ha
 	if t.awaitEffect(ctx, unfollowed) != nil {
 		return template.AfterEffect
 	}
-	followed := test.Workload.Contract(key + "-followed")
-	if t.form.Load().status == http.StatusSeeOther || !writeTwice(ctx, t.examiners[0], followed[1]) {
+	key += "-followed"
+	followed := test.Workload.Contract(key)
+	if t.form.Load().status == http.StatusSeeOther || !writeTwice(ctx, t.examiners[0], followed[1], secondWrite(test, key, followed)) {
 		return template.Ambiguous
 	}
 	if upToDate := t.awaitEffect(ctx, followed); upToDate == nil || observe(ctx, upToDate, unfollowed) != unchanged {
@@ -125,14 +124,19 @@ func (t *redirectTrial) run(ctx context.Context, test harness.Test, serving []ha
 	return template.SendAgain
 }
 
-// writeTwice reports whether the write of a contract succeeds. See trialWrites.
-func writeTwice(ctx context.Context, examiner *harness.Examiner, write harness.Clause) bool {
+// secondWrite returns another write for the key of a contract. For an application, each contract has new values.
+func secondWrite(test harness.Test, key string, contract []harness.Clause) harness.Clause {
+	write := contract[1]
+	write.Call = test.Workload.Contract(key)[1].Call
+	return write
+}
+
+// writeTwice reports whether the first write succeeds. The first record of a log may have the offset 0, which no subscription delivers.
+func writeTwice(ctx context.Context, examiner *harness.Examiner, write, second harness.Clause) bool {
 	if !examiner.Try(ctx, write).In(write.Want) {
 		return false
 	}
-	for range trialWrites - 1 {
-		examiner.Try(ctx, write) // a lock or a set may reject it
-	}
+	examiner.Try(ctx, second) // a lock or a set may reject it
 	return true
 }
 

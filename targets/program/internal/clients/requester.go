@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -20,11 +21,43 @@ type requester struct {
 	// isDirect keeps requests away from the router, which depends on the leader probe and may not exist.
 	isDirect    bool
 	isLoggingIn bool
+	draft       setupResults        // of the login so far
+	event       func(harness.Event) // may be nil
+	identity
 
 	senders      []openSender
 	subscription subscription
+	spare        *requester // for the next attempt of an idempotent write; may be nil
+	sending      outgoing
 	last         Exchange
+	lastResponse template.Response
 }
+
+// identity is what a client sends beside its templates.
+type identity struct {
+	callOptions
+	cookies jar         // that its own requests have received
+	basis   credentials // with which those requests were sent
+}
+
+// callOptions apply to the current operation.
+type callOptions struct {
+	key            *keySetup // nil if the key needs no setup
+	idempotencyKey string    // for {value} in headers; "" unless the current request is an idempotent write
+	browses        bool      // it follows redirects like a browser
+	expectsLogin   bool      // the login page is no sign of a lost session
+	isVisitor      bool      // it does not use the cookies of "formed"
+}
+
+// outgoing is what the headers of the current request depend on.
+type outgoing struct {
+	headers template.Headers // of its template
+	values  template.Values
+	filled  http.Header // what was sent
+}
+
+// quote is [Clients.quote] without the client's own cookies.
+func (r *requester) quote(text []byte) string { return r.Clients.quote(r.cookies.redact(text)) }
 
 // sender sends templates in one protocol to one port.
 type sender interface {
@@ -85,7 +118,9 @@ func (r *requester) senderFor(n *nodes.Node, t *template.Template) sender {
 		if r.isDirect {
 			w.routed = w.direct
 		}
-		s = webSender{w}
+		w.headerFor = r.headerFor
+		w.quote = r.quote
+		s = webSender{w, r}
 	case r.isDirect:
 		s = redisSender{r.redis.Direct(n)}
 	default:
@@ -98,20 +133,37 @@ func (r *requester) senderFor(n *nodes.Node, t *template.Template) sender {
 // send sends a template to a node. It adds the values that the setup has obtained.
 func (r *requester) send(ctx context.Context, n *nodes.Node, t *template.Template, values template.Values, how intent) (template.Response, error) {
 	r.last = Exchange{}
+	r.lastResponse = template.Response{}
 	if !r.isLoggingIn {
 		if err := r.renewLogin(ctx, n); err != nil {
 			return template.Response{}, harness.NotApplied(err)
 		}
 	}
-	if err := resolve(t, template.FromFormed, r.setupResponses(n, values["key"]), values); err != nil {
+	used := r.credentialsFor(n)
+	if used != r.basis && !r.isVisitor {
+		r.cookies = nil
+	}
+	r.basis = used
+	setup := slices.Concat(r.setupFor(n))
+	if err := resolve(t, template.FromFormed, setup.responses(), values); err != nil {
+		r.last = Exchange{Node: n.Name(), Request: t.Summary()}
 		return template.Response{}, harness.NotApplied(fmt.Errorf(`%w, which "formed" must obtain`, err))
 	}
 
 	s := r.senderFor(n, t)
+	r.sending = outgoing{headers: t.Headers, values: values}
 	response, err := s.send(ctx, t, values, how)
-	r.noteAccess(n, response)
+	if how != repeatable {
+		r.cookies = r.cookies.with(response.Visit.Cookies)
+	}
+	if response.DeniesAccess() && !r.isVisitor && !r.isLoggingIn && (len(r.headers.References()) > 0 || setup.login() >= 0) {
+		r.noteDenial(used)
+	}
+
+	r.lastResponse = response
 	r.last.Node = n.Name()
 	r.last.Request, r.last.Response = s.LastExchange()
+	r.last.Request += slices.Concat(r.headers, t.Headers).Describe(r.sending.filled)
 	if err != nil && r.last.Response == "" {
 		transcriptIn(ctx).add(Exchange{Node: r.last.Node, Request: r.last.Request, Response: err.Error()})
 	} else {
@@ -131,8 +183,15 @@ func (r *requester) sendOrReject(ctx context.Context, n *nodes.Node, t *template
 	template.Response, error,
 ) {
 	response, err := r.send(ctx, n, t, values, how)
-	if err == nil && r.rules.SendsElsewhere(response) {
-		return response, rejection{response.Describe(r.quote)}
+	switch {
+	case err != nil:
+	case r.rules.SendsElsewhere(response):
+		err = rejection{response.Describe(r.quote)}
+	case r.IsApplication && response.IsRateLimited(): // a datastore may send 429 after a partial write, so its plan's rules decide
+		err = fmt.Errorf("%w: %s", harness.ErrRateLimited, response.Describe(r.quote))
+	}
+	if err != nil && response.Visit.AfterEffect {
+		err = indeterminate{err}
 	}
 	return response, err
 }
@@ -173,20 +232,10 @@ func (r *requester) Close() (err error) {
 		err = errors.Join(err, s.Close())
 	}
 	r.senders = nil
-	return err
-}
-
-type webSender struct{ *web }
-
-func (s webSender) send(ctx context.Context, t *template.Template, values template.Values, how intent) (template.Response, error) {
-	response, err := s.exchange(ctx, request{t.Request(values), how})
-	switch {
-	case err != nil:
-		return template.Response{}, err
-	case response.unfollowed != nil:
-		return template.HTTPResponse(response.status, []byte(response.unfollowed.Error())), nil
+	if r.spare != nil {
+		err = errors.Join(err, r.spare.Close())
 	}
-	return template.HTTPResponse(response.status, response.body).WithRedirect(response.redirect), nil
+	return err
 }
 
 type redisSender struct{ *resp.Conn }

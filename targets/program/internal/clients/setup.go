@@ -2,10 +2,13 @@ package clients
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/internal/secret"
@@ -77,18 +80,17 @@ func (cl *Clients) setUp(ctx context.Context, c *nodes.Cluster) error {
 		return err
 	}
 
-	for _, request := range slices.DeleteFunc(requests, isForEachKey) {
-		recipients := c.Members()
-		if request.Scope == template.Once {
-			recipients = recipients[:1]
+	for i, request := range requests {
+		var recipients []*nodes.Node
+		switch request.Scope {
+		case template.Once:
+			recipients = c.Members()[:1]
+		case template.EachNode:
+			recipients = c.Members()
+		case template.EachKey: // see setUpKey
 		}
 		for _, n := range recipients {
-			err := n.Until(ctx, func(ctx context.Context, n *nodes.Node) error {
-				r := cl.newDirectRequester(n)
-				defer func() { _ = r.Close() }()
-				return r.sendSetup(ctx, request, "")
-			})
-			if err != nil {
+			if err := cl.setUpNode(ctx, n, setupStep{request, i}); err != nil {
 				return err
 			}
 		}
@@ -96,29 +98,47 @@ func (cl *Clients) setUp(ctx context.Context, c *nodes.Cluster) error {
 	return nil
 }
 
-// setUpKey sends the requests of "formed" that use {key}, unless they have succeeded for this key. Clients do not wait for each other,
-// because one on a partitioned node would hold up the rest.
-func (r *requester) setUpKey(ctx context.Context, key string) error {
-	r.mu.Lock()
-	isReady := r.readyKeys[key]
-	r.mu.Unlock()
-	if isReady || !slices.ContainsFunc(r.setup, isForEachKey) {
-		return nil
-	}
+const (
+	// slowSetupTimeout is for a request that cannot be repeated once it has taken effect, such as a registration.
+	slowSetupTimeout = 30 * time.Second
+	// setupRejectionTimeout is how long an application that is still starting may respond with 4xx.
+	setupRejectionTimeout = 10 * time.Second
+)
 
-	for _, request := range r.setup {
-		if !isForEachKey(request) {
-			continue
+// setUpNode repeats a request of "formed" until it succeeds, and keeps the response.
+func (cl *Clients) setUpNode(starting context.Context, n *nodes.Node, step setupStep) error {
+	request := step.request
+	isWaiting := request.Polls || request.IsSafe() && request.HasPick()
+	isSlow := cl.IsApplication || request.SendsPassword() && request.Protocol == template.HTTP && !request.LogsIn()
+	lastPlausible := time.Now()
+
+	return n.Until(starting, func(ctx context.Context, n *nodes.Node) error {
+		if isSlow {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(starting, slowSetupTimeout)
+			defer cancel()
 		}
-		if err := r.sendSetup(ctx, request, key); err != nil {
+		r := cl.newDirectRequester(n)
+		r.expectsLogin = true
+		defer func() { _ = r.Close() }()
+
+		result, err := r.sendSetup(ctx, step)
+		switch isRejected := result.BlamesRequest() || result.DeniesAccess(); {
+		case err == nil:
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.results = append(r.results, result)
+			return nil
+		case !isSlow:
 			return err
+		case !isRejected || isWaiting || errors.As(err, new(rejection)):
+			lastPlausible = time.Now()
+		case time.Since(lastPlausible) > setupRejectionTimeout:
+			return advice.Refuse("%s", oneLine(err.Error())).Try(`correct the request; if it can succeed only later, begin its line with "until"`)
 		}
-	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.readyKeys[key] = true
-	return nil
+		harness.Wait(ctx, trialInterval) // a flood of attempts would run into a rate limit
+		return err
+	})
 }
 
 // SetupError means that a request of the plan's "formed" did not succeed.
@@ -126,85 +146,59 @@ type SetupError struct{ error }
 
 func (e SetupError) Unwrap() error { return e.error }
 
-// sendSetup sends a request of "formed" for the requester's node, and keeps the response.
-func (r *requester) sendSetup(ctx context.Context, request template.SetupRequest, key string) error {
-	of := placeholder.Values{Member: r.node.Member(), Here: r.config.First.Here}
-	values := template.Values{"key": key, "name": of.Fill("{name}"), "number": of.Fill("{number}"), "ip": r.node.IP().String()}
+func setupError(request template.SetupRequest, err error) error {
+	return SetupError{fmt.Errorf(`the request %s of "formed" failed: %w`, request.Summary(), err)}
+}
 
-	result := setupResult{request: request, node: r.node, key: key}
+// sendSetup sends a request of "formed" for the requester's node and key. After an error, the result has the response, if one arrived.
+func (r *requester) sendSetup(ctx context.Context, step setupStep) (setupResult, error) {
+	of := placeholder.Values{Member: r.node.Member(), Here: r.config.First.Here}
+	values := template.Values{"name": of.Fill("{name}"), "number": of.Fill("{number}"), "ip": r.node.IP().String()}
+	if r.key != nil {
+		values["key"] = r.key.name
+	}
+
+	result := setupResult{setupStep: step, node: r.node, values: values}
 	err := r.anywhere(ctx, r.node, func(n *nodes.Node) (err error) {
-		result.Response, err = r.sendOrReject(ctx, n, request.Template, values, repeatable)
+		result.Response, err = r.sendOrReject(ctx, n, step.request.Template, values, repeatable)
 		return err
 	})
 	if err == nil && !result.SaysExists() { // as it does if an attempt that timed out has succeeded
-		r.learnSecrets(result.Response, values)
-		err = request.CheckSetup(result.Response, values, r.quote)
+		r.learnSecrets(result)
+		err = step.request.CheckSetup(result.Response, values, r.quote)
 	}
 	if err != nil {
-		return SetupError{fmt.Errorf(`the request %s of "formed" failed: %w`, request.Summary(), err)}
+		return result, setupError(step.request, err)
 	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	result.exchange = Exchange{Node: r.last.Node, Request: r.last.Request, Response: result.Describe(r.quote)}
-	isReplaced := func(old setupResult) bool { return old.request == request && old.node == r.node && old.key == key }
-	r.results = append(slices.DeleteFunc(r.results, isReplaced), result)
-	return nil
+	return result, nil
 }
 
-// noteAccess remembers whether a node has refused the credentials that the setup has obtained.
-func (s *clusterState) noteAccess(n *nodes.Node, response template.Response) {
-	if response.DeniesAccess() && len(s.headers.References()) > 0 {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.isDenied[n] = true
-	}
-}
+var (
+	// shortNumber matches IDs such as 7 or 1024, which also stand for other things.
+	shortNumber = regexp.MustCompile(`^-?\d{0,9}$`)
+	// identifierPath matches the paths of values that name an object, and credentialPath the exceptions.
+	identifierPath = regexp.MustCompile(`(?i)(id|name|slug|number|location)\W*$`)
+	credentialPath = regexp.MustCompile(`(?i)sess|\bsid|token|secret|auth|access`)
+)
 
-// renewLogin repeats the requests from whose responses the headers are filled in, if a node has refused those headers. Many servers forget
-// their tokens when they restart, and would then seem never to recover.
-func (s *clusterState) renewLogin(ctx context.Context, n *nodes.Node) error {
-	s.mu.Lock()
-	isDenied := s.isDenied[n]
-	results := slices.Clone(s.results)
-	s.mu.Unlock()
-	if !isDenied {
-		return nil
+// learnSecrets treats the cookies of a response, and the parts that the plan refers to, as secrets. The ID of a key's object stays
+// readable, because it is what leads from a finding to the server's log.
+func (r *requester) learnSecrets(result setupResult) {
+	learn := func(value, placeholder string) {
+		secret.Learn(value, placeholder)
+		replay.NoteSecret(value, placeholder)
 	}
-
-	r := s.newDirectRequester(n)
-	r.isLoggingIn = true
-	defer func() { _ = r.Close() }()
-	var renewed []template.SetupRequest
-	for _, result := range results {
-		fillsHeader := slices.ContainsFunc(s.headers.References(), func(reference template.Reference) bool {
-			_, err := reference.In([]template.Response{result.Response}, nil)
-			return err == nil
-		})
-		if !fillsHeader || result.key != "" || slices.Contains(renewed, result.request) {
-			continue
+	for _, reference := range r.setupReferences() {
+		value, _ := reference.In([]template.Response{result.Response}, result.values)
+		isID := isForEachKey(result.request) && identifierPath.MatchString(reference.Name) && !credentialPath.MatchString(reference.Name)
+		if !isID && !shortNumber.MatchString(value) {
+			learn(value, "{"+reference.Name+"}")
 		}
-		if err := r.sendSetup(ctx, result.request, ""); err != nil {
-			return err
-		}
-		renewed = append(renewed, result.request)
 	}
-
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.isDenied, n)
-	return nil
-}
-
-// shortNumber matches IDs such as 7 or 1024, which also stand for other things.
-var shortNumber = regexp.MustCompile(`^-?\d{0,9}$`)
-
-// learnSecrets treats the parts of a response that the plan refers to as secrets.
-func (s *clusterState) learnSecrets(response template.Response, values template.Values) {
-	for _, reference := range s.setupReferences() {
-		if value, _ := reference.In([]template.Response{response}, values); !shortNumber.MatchString(value) {
-			secret.Learn(value, "{"+reference.Name+"}")
-			replay.NoteSecret(value, "{"+reference.Name+"}")
+	for _, c := range result.Visit.Cookies {
+		if isSecret(c) {
+			learn(c.Value, placeholderOf(c))
 		}
 	}
 }

@@ -2,9 +2,9 @@ package clients
 
 import (
 	"io"
-	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/targets/internal/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -18,21 +18,65 @@ type clusterState struct {
 	schema    *grpccall.Schema
 	redis     *resp.Server
 	redirects redirectTable
+	ids       idTable
 
-	mu           sync.Mutex // guards the fields below; it is never held during a request
-	results      []setupResult
-	isDenied     map[*nodes.Node]bool // the node has stopped accepting the credentials in the headers
-	readyKeys    map[string]bool
+	probes, renamedKeys atomic.Int64 // how many there have been
+	hasDeferred         atomic.Bool  // a deferred write has been reported
+
+	mu           sync.Mutex   // guards the fields below; it is never held during a request
+	results      setupResults // except those for each key
+	sessions     map[*nodes.Node]*loginState
+	keys         map[string]*keySetup
+	sampleKey    setupResults // of a key whose requests have all created their objects
 	alternatives map[*nodes.Node][]*nodes.Node
 }
 
-// setupResult is the response to a request of the plan's "formed".
+// setupStep is a request of the plan's "formed", with its position there.
+type setupStep struct {
+	request template.SetupRequest
+	index   int
+}
+
+// setupResult is the response to a setupStep.
 type setupResult struct {
 	template.Response
-	request  template.SetupRequest
+	setupStep
+	values   template.Values
 	exchange Exchange
 	node     *nodes.Node // that the request was for
-	key      string      // "" unless the request is for each key
+}
+
+// supplies reports whether the response has the value of any of the references.
+func (r setupResult) supplies(references []template.Reference) bool {
+	return slices.ContainsFunc(references, func(reference template.Reference) bool {
+		_, err := reference.In([]template.Response{r.Response}, r.values)
+		return err == nil
+	})
+}
+
+// setupResults is a list in which later results override earlier ones.
+type setupResults []setupResult
+
+func (all setupResults) responses() (responses []template.Response) {
+	for _, r := range all {
+		responses = append(responses, r.Response)
+	}
+	return responses
+}
+
+func (all setupResults) cookies() (cookies jar) {
+	for _, r := range all {
+		cookies = cookies.with(r.Visit.Cookies)
+	}
+	return cookies
+}
+
+// inOrder returns the last result of each step, in the order of the plan.
+func (all setupResults) inOrder() setupResults {
+	all = slices.Clone(all)
+	slices.Reverse(all)
+	slices.SortStableFunc(all, func(a, b setupResult) int { return a.index - b.index })
+	return slices.CompactFunc(all, func(a, b setupResult) bool { return a.index == b.index })
 }
 
 // stateOf returns the state of a node's cluster, which the first node keeps.
@@ -41,7 +85,7 @@ func (cl *Clients) stateOf(n *nodes.Node) *clusterState {
 	kept, _ := first.Keep("templates", func() (io.Closer, error) {
 		return &clusterState{
 			Clients: cl, schema: grpccall.NewSchema(cl.protos, cl.config.Executable(first)), redis: resp.NewServer(cl.access),
-			isDenied: map[*nodes.Node]bool{}, readyKeys: map[string]bool{},
+			sessions: map[*nodes.Node]*loginState{}, keys: map[string]*keySetup{},
 			alternatives: map[*nodes.Node][]*nodes.Node{},
 		}, nil
 	})
@@ -50,40 +94,20 @@ func (cl *Clients) stateOf(n *nodes.Node) *clusterState {
 
 func (s *clusterState) Close() error { return nil }
 
-// setupResponses returns the responses that a request for a key on a node may refer to, with the most specific ones last. Those of other
-// nodes count too, because a token is often valid everywhere.
-func (s *clusterState) setupResponses(n *nodes.Node, key string) []template.Response {
+// resultsFor returns the results that a request to a node may use. Those of other nodes count too, because a token is often valid
+// everywhere.
+func (s *clusterState) resultsFor(n *nodes.Node) setupResults {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var general, ofNode, ofKey []template.Response
+	var others, own setupResults
 	for _, r := range s.results {
-		switch {
-		case r.key == "" && r.node != n:
-			general = append(general, r.Response)
-		case r.key == "":
-			ofNode = append(ofNode, r.Response)
-		case r.key == key:
-			ofKey = append(ofKey, r.Response)
+		if r.node == n {
+			own = append(own, r)
+		} else {
+			others = append(others, r)
 		}
 	}
-	return slices.Concat(general, ofNode, ofKey)
-}
-
-// headerFor returns the user's headers for a request to a node. Those with credentials that the node has refused are left out, because some
-// servers refuse even a login that has them.
-func (s *clusterState) headerFor(n *nodes.Node) http.Header {
-	s.mu.Lock()
-	isDenied := s.isDenied[n]
-	s.mu.Unlock()
-	if isDenied {
-		return s.headers.Fill(nil)
-	}
-
-	values := template.Values{}
-	for _, reference := range s.headers.References() {
-		values[reference.Name], _ = reference.In(s.setupResponses(n, ""), nil) // without a value, the header is left out
-	}
-	return s.headers.Fill(values)
+	return append(others, own...)
 }
 
 // alternativesTo returns the other nodes in the order in which they are tried after a node has rejected a request. The order outlasts a

@@ -31,6 +31,10 @@ func Transcribe(ctx context.Context, calls func(context.Context)) []Exchange {
 	return slices.Clone(t.exchanges)
 }
 
+func withoutTranscript(ctx context.Context) context.Context {
+	return context.WithValue(ctx, transcriptKey{}, (*transcript)(nil))
+}
+
 func transcriptIn(ctx context.Context) *transcript {
 	t, _ := ctx.Value(transcriptKey{}).(*transcript)
 	return t

@@ -13,7 +13,7 @@ import (
 
 // Operation is an operation that can have a template.
 type Operation struct {
-	Datatype string
+	Datatype string // "" for a named call
 	F        string
 	// Placeholders must all appear in the template. A request that omitted one would make a correct server look faulty.
 	Placeholders []string
@@ -21,7 +21,7 @@ type Operation struct {
 }
 
 // Name returns the qualified name, such as "counter.add".
-func (o Operation) Name() string { return o.Datatype + "." + o.F }
+func (o Operation) Name() string { return strings.TrimPrefix(o.Datatype+"."+o.F, ".") }
 
 var operations = []Operation{
 	{"register", "read", []string{"key"}, Number},
@@ -50,6 +50,8 @@ type Call struct {
 	// Template is the last request, which has the operation's effect and its result.
 	*Template
 	Before []*Template // the earlier requests, in order
+	// IDSource is the request whose result is the ID of a new register. It is nil if capsize chooses the keys.
+	IDSource *Template
 }
 
 // Requests returns all templates of the call, in order.
@@ -70,11 +72,16 @@ type definition struct {
 }
 
 // ParseCalls parses lines of the form OPERATION=TEMPLATE. The templates must serve the chosen workload, unless it is nil.
-func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload) (*Calls, error) {
+func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload, setup ...SetupRequest) (*Calls, error) {
 	definitions, err := readDefinitions(lines)
 	if err != nil {
 		return nil, err
 	}
+	setsUpKeys := slices.ContainsFunc(setup, func(r SetupRequest) bool { return r.Scope == EachKey })
+	if err := markNamed(definitions, setsUpKeys); err != nil {
+		return nil, err
+	}
+
 	var chosenDatatype string
 	if chosen != nil {
 		chosenDatatype = datatypeOf(*chosen)
@@ -101,6 +108,14 @@ func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload) (*C
 		calls.all = append(calls.all, call)
 	}
 
+	if err := calls.findIDSource(setsUpKeys); err != nil {
+		return nil, err
+	}
+	for i, call := range calls.all {
+		if err := cmp.Or(call.checkPlaceholders(definitions[i], setsUpKeys), call.checkPolls()); err != nil {
+			return nil, err
+		}
+	}
 	if err := cmp.Or(calls.checkComplete(), calls.checkReads()); err != nil || chosen == nil {
 		return calls, err
 	}
@@ -108,14 +123,6 @@ func ParseCalls(lines []string, protocol Protocol, chosen *harness.Workload) (*C
 }
 
 func readDefinitions(lines []string) ([]definition, error) {
-	var plain, qualified []string
-	for _, op := range operations {
-		qualified = append(qualified, op.Name())
-		if !slices.Contains(plain, op.F) {
-			plain = append(plain, op.F)
-		}
-	}
-
 	var definitions []definition
 	for _, line := range lines {
 		name, source, hasName := strings.Cut(line, "=")
@@ -126,11 +133,8 @@ func readDefinitions(lines []string) ([]definition, error) {
 			}
 		}
 		switch {
-		case !hasName || strings.ContainsAny(d.name, space):
+		case !hasName || ProtocolOf(d.name) != "" && strings.ContainsAny(d.name, space) || strings.Contains(d.name, ": "):
 			return nil, advice.Refuse("the call %q does not name its operation", line).Try("write OPERATION=TEMPLATE, such as 'read=GET /{key}'")
-		case len(d.candidates) == 0:
-			return nil, advice.Refuse("unknown operation %q in the calls%s", d.name, harness.DidYouMean(d.name, slices.Concat(plain, qualified))).
-				Try("use " + or(plain))
 		case strings.TrimSpace(source) == "":
 			return nil, advice.Refuse("the template for %s is empty", d.name).Try("write the request, or remove the operation")
 		}
@@ -151,7 +155,7 @@ func resolve(definitions []definition, name, chosenDatatype string) error {
 	}
 
 	for i, d := range definitions {
-		if d.name != name {
+		if d.name != name || d.candidates[0].IsNamed() {
 			continue
 		}
 		free := filter(d.candidates, func(op Operation) bool { return !slices.Contains(taken, op.Name()) })
@@ -167,10 +171,10 @@ func resolve(definitions []definition, name, chosenDatatype string) error {
 			return advice.Refuse("the call %s is ambiguous, because the calls describe several datatypes", name).
 				Try("rename it to " + or(namesOf(fitting)) + ", and give each datatype its own " + name)
 		case name == "add":
-			return advice.Refuse("the call add is ambiguous: it could add to a set or to a counter").Try("rename it to set.add or counter.add")
+			return advice.Refuse("the call add is ambiguous: it could add to a set or to a counter").Try("rename it to set.add or counter.add" + orRename)
 		default:
 			return advice.Refuse("the call read has no matching call that writes").
-				Try("add a template for write, append, set.add or counter.add, or remove read")
+				Try("add a template for write, append, set.add or counter.add, or remove read" + orRename)
 		}
 	}
 	return nil
@@ -223,7 +227,7 @@ func parseCall(d definition, protocol Protocol) (Call, error) {
 	allowed := call.allowedPlaceholders()
 	sources := []string{d.source}
 	if protocol != Redis { // whose commands have always been allowed to span lines
-		sources = splitRequests(d.source, httpStart)
+		sources = splitRequests(d.source, requestStart)
 	}
 	for _, source := range sources {
 		t, err := Parse(d.name, source, protocol, allowed)
@@ -239,20 +243,41 @@ func parseCall(d definition, protocol Protocol) (Call, error) {
 		call.Template = t
 		allowed = append(allowed, FromPrevious)
 	}
+	return call, nil
+}
 
-	for _, name := range call.Placeholders {
-		// capsize compares the value that a cas has read with the old one.
-		isReplaced := name == offsetPlaceholder && call.Uses(afterPlaceholder) || name == "old" && call.Uses(FromRead)
-		if !call.Uses(name) && !isReplaced {
-			return Call{}, advice.Refuse("the template for %s does not use {%s}: %s", d.name, name, strings.TrimSpace(d.source)).
-				Try(fmt.Sprintf("write {%s} where %s belongs", name, meanings[name]))
+// checkPlaceholders refuses a call that lacks a placeholder of its operation.
+func (c Call) checkPlaceholders(d definition, setsUpKeys bool) error {
+	for _, name := range c.Placeholders {
+		switch {
+		case c.Uses(name):
+		case name == "key" && c.namesKey(setsUpKeys):
+		case name == offsetPlaceholder && c.Uses(afterPlaceholder):
+		case name == "old" && c.Uses(FromRead): // capsize compares the value that it has read with the old one
+		default:
+			do := fmt.Sprintf("write {%s} where %s belongs", name, meanings[name])
+			if name == "key" && c.F == "write" {
+				do += ", or pick the ID that the server assigns, as in -> .id"
+			}
+			return advice.Refuse("the template for %s does not use {%s}: %s", d.name, name, strings.TrimSpace(d.source)).Try(do + orRename)
 		}
 	}
-	return call, nil
+	return nil
+}
+
+// namesKey reports whether the call has its key, or an ID that stands for the key.
+func (c Call) namesKey(setsUpKeys bool) bool {
+	return c.Uses("key") || c.Uses(IDPlaceholder) || c.IDSource != nil || setsUpKeys && c.Uses(FromFormed)
 }
 
 func (o Operation) allowedPlaceholders() []string {
 	allowed := append(slices.Clone(o.Placeholders), FromFormed)
+	if o.IsNamed() {
+		allowed = append(allowed, "key", "value")
+	}
+	if o.Datatype == "register" && o.F != "write" {
+		allowed = append(allowed, IDPlaceholder)
+	}
 	if o.Result == Records {
 		allowed = append(allowed, afterPlaceholder, limitPlaceholder)
 	}
@@ -263,8 +288,10 @@ func (o Operation) allowedPlaceholders() []string {
 	return allowed
 }
 
-// IsReadOnly reports whether the operation has no effect.
-func (o Operation) IsReadOnly() bool { return o.F == "read" || o.F == "contains" || o.F == "fetch" }
+// IsReadOnly reports whether the operation's datatype says that it has no effect.
+func (o Operation) IsReadOnly() bool {
+	return !o.IsNamed() && (o.F == "read" || o.F == "contains" || o.F == "fetch")
+}
 
 // splitRequests splits a text before each line that starts a request. The other lines continue a body.
 func splitRequests(source string, start *regexp.Regexp) []string {
@@ -312,7 +339,7 @@ func (c *Calls) Functions() []string {
 	return slices.Compact(names)
 }
 
-var httpCall = regexp.MustCompile(`^(\s*[\w.]+\s*[=:])?\s*` + httpMethod + `\s+(:\d+/|/|https?://|[\w.]+\.\w+/\w+)`)
+var httpCall = regexp.MustCompile(`^([^=:]+[=:])?\s*(?:until\s+)?` + httpMethod + `\s+(:\d+/|/|https?://|[\w.]+\.\w+/\w+)`)
 
 // ProtocolOfCall returns HTTP or GRPC if a line of the form OPERATION=TEMPLATE is meant as such a request, and otherwise "". It tolerates a
 // missing name, a colon for the equals sign and a full URL, so that [ParseCalls] can explain those mistakes.

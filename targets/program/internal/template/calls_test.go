@@ -136,7 +136,7 @@ func TestInvalidCallsAreRefused(t *testing.T) {
 		"fetch=GET /{key}/{after} -> .a, .b, .c": "expected .FIELD",
 		"dequeue=GET /{key} -> .a, .b":           "expected .FIELD",
 		"write=PUT /k {value}":                   "does not use {key}",
-		"cas=PUT /{key} {value}":                 "use {key}, {old}, {new} or {env:NAME}",
+		"cas=PUT /{key} {value}":                 "use {key}, {old}, {new}, {id} or {env:NAME}",
 		"write=PUT :81/{key} {value}":            "set port to 81",
 	} {
 		_, err := ParseCalls([]string{line}, HTTP, nil)

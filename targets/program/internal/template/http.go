@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -31,12 +30,12 @@ func (t *Template) Request(values Values) Request {
 
 // parseHTTP reads METHOD TARGET BODY, and returns the offset of the arrow or the end.
 func (p *parser) parseHTTP(t *Template) (arrowAt int, err error) {
-	start := httpStart.FindStringSubmatchIndex(p.source)
+	start := requestStart.FindStringSubmatchIndex(p.source)
 	if start == nil {
 		return 0, p.badRequestLine()
 	}
-	t.Protocol = ProtocolOf(p.source)
 	t.method = p.source[start[2]:start[3]]
+	t.Protocol = ProtocolOf(t.method + " /")
 	if start[4] >= 0 {
 		port, err := strconv.ParseUint(p.source[start[4]:start[5]], 10, 16)
 		if err != nil || port == 0 {
@@ -47,24 +46,29 @@ func (p *parser) parseHTTP(t *Template) (arrowAt int, err error) {
 
 	arrowAt = p.findArrow()
 	end := len(strings.TrimRight(p.source[:arrowAt], space))
-	targetStart := start[1] - len("/")
+	targetStart := start[6]
 	targetEnd := p.findSpace(targetStart, end)
 	if i := strings.Index(p.source[targetStart:targetEnd], arrow); i >= 0 {
 		return 0, p.errorAt(targetStart+i, "-> is part of the path").Try("put a space before ->")
 	}
-	if targetEnd < end && (t.method == http.MethodGet || t.method == http.MethodHead) {
-		if !strings.Contains(p.source[targetStart:targetEnd], "?") {
-			return 0, p.errorAt(p.skipSpace(targetEnd), "a %s request has no body", t.method).
+	bodyStart, end, err := p.parseHeaderOptions(t, targetEnd, end)
+	if err != nil {
+		return 0, err
+	}
+	if bodyStart < end && t.IsSafe() {
+		if bodyStart > targetEnd || !strings.Contains(p.source[targetStart:targetEnd], "?") {
+			return 0, p.errorAt(p.skipSpace(bodyStart), "a %s request has no body", t.method).
 				Try("write -> before the place of the result, or %20 for a space in the path")
 		}
 		targetEnd = end // the query contains spaces
+		bodyStart = end
 	}
 
 	if t.target, err = p.parseTarget(targetStart, targetEnd); err != nil {
 		return 0, err
 	}
-	if targetEnd < end {
-		err = p.parseBody(t, p.skipSpace(targetEnd), end)
+	if bodyStart < end {
+		err = p.parseBody(t, p.skipSpace(bodyStart), end)
 	}
 	if err == nil && t.Protocol == GRPC {
 		err = p.checkGRPC(t, targetStart, targetEnd)
@@ -86,13 +90,14 @@ func (p *parser) badRequestLine() error {
 // findArrow returns the offset of the first arrow that follows white space and is not in double quotes, or the end.
 func (p *parser) findArrow() int {
 	quoted := false
-	for i := 1; i < len(p.source); i++ {
+	source := p.masked()
+	for i := 1; i < len(source); i++ {
 		switch {
-		case quoted && p.source[i] == '\\':
+		case quoted && source[i] == '\\':
 			i++
-		case p.source[i] == '"':
+		case source[i] == '"':
 			quoted = !quoted
-		case !quoted && isSpace(p.source[i-1]) && strings.HasPrefix(p.source[i:], arrow):
+		case !quoted && isSpace(source[i-1]) && strings.HasPrefix(source[i:], arrow):
 			return i
 		}
 	}
@@ -107,8 +112,7 @@ const (
 
 func (p *parser) parseTarget(from, to int) (text, error) {
 	queryStart := to
-	blank := func(found string) string { return strings.Repeat(" ", len(found)) } // a reference may contain a question mark
-	if i := strings.IndexByte(placeholder.ReplaceAllStringFunc(p.source[from:to], blank), '?'); i >= 0 {
+	if i := strings.IndexByte(p.masked()[from:to], '?'); i >= 0 {
 		queryStart = from + i
 	}
 	path, err := p.scan(from, queryStart)
@@ -122,7 +126,19 @@ func (p *parser) parseTarget(from, to int) (text, error) {
 
 	encodeURL(path, pathPunctuation, url.PathEscape)
 	encodeURL(query, queryPunctuation, escapeQuery)
+	if path[0].placeholder != "" {
+		path[0].escape = targetOf
+	}
 	return append(path, query...), nil
+}
+
+// targetOf returns the path and the query of a URL from a response. Its host is ignored, so that no request leaves the cluster.
+func targetOf(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return "/" + url.PathEscape(address)
+	}
+	return "/" + strings.TrimPrefix(parsed.RequestURI(), "/")
 }
 
 // escapeQuery writes a space as %20, which every server understands, instead of +.

@@ -22,15 +22,17 @@ type Result int
 
 // The kinds of results.
 const (
-	Ack       Result = iota // none: the operation only succeeds
-	Condition               // none, but the operation may find that its condition does not hold
-	Token                   // like Condition, with a fencing token
-	Number                  // an integer, or no value
-	List                    // integers
-	Boolean                 // whether a set contained the element, or changed
-	Presence                // like Boolean, and false if the key has no value
-	Offset                  // of a record in a log
-	Records                 // pairs of an offset and a value
+	Ack        Result = iota // none: the operation only succeeds
+	Condition                // none, but the operation may find that its condition does not hold
+	Token                    // like Condition, with a fencing token
+	Number                   // an integer, or no value
+	List                     // integers
+	Boolean                  // whether a set contained the element, or changed
+	Presence                 // like Boolean, and false if the key has no value
+	Offset                   // of a record in a log
+	Records                  // pairs of an offset and a value
+	Success                  // none, and any body will do
+	Identifier               // of an object that the server has created, as a string
 )
 
 // unclear is the error of a response that a rule or a path could explain. The outcome of the operation is indeterminate.
@@ -59,6 +61,8 @@ func (t *Template) Outcome(kind Result, rules Rules, r Response, values Values, 
 	isRead := kind == Number || kind == List || kind == Records
 	isConditional := kind == Condition || kind == Token
 	switch {
+	case kind == Success:
+		return nil, t.checkSuccess(rules, r, values, quote)
 	case isRead && r.matches(rules.empty):
 		return nil, nil
 	case kind == Presence && r.matches(rules.empty):
@@ -76,7 +80,7 @@ func (t *Template) Outcome(kind Result, rules Rules, r Response, values Values, 
 	}
 
 	value, err := t.result(kind, rules, r, values)
-	if missing := new(missingError); errors.As(err, missing) && kind != Ack {
+	if missing := new(missingError); errors.As(err, missing) && kind != Ack && kind != Identifier {
 		err = unclear{err, "correct the path, or write " + missing.path + "? if the server omits it to say that there is no value"}
 	}
 	switch {
@@ -137,7 +141,8 @@ func unexplained(kind Result, rules Rules, r Response, quote Quote) error {
 		return err
 	case r.code == codes.Unimplemented:
 		return unsupported{err}
-	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusNotImplemented, r.status == http.StatusNotFound && (kind == Ack || kind == Offset):
+	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusNotImplemented,
+		r.status == http.StatusNotFound && (kind == Ack || kind == Offset || kind == Identifier):
 		return unsupported{err}
 	case isAbsent && rules.empty == nil && (kind == Number || kind == List || kind == Presence || kind == Records):
 		return lacksRule{unclear{err, hintEmpty}}
@@ -156,6 +161,8 @@ func (t *Template) convert(kind Result, value any, rules Rules) (any, error) {
 		return nil, t.checkCondition(value, rules)
 	case Token:
 		return t.token(value)
+	case Identifier:
+		return identifier(value)
 	case Offset:
 		return offset(value)
 	case List:

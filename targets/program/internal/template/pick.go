@@ -3,16 +3,21 @@ package template
 import (
 	"encoding/base64"
 	"fmt"
+	"html"
+	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// pick is the part of a template after the arrow: a path, or a regular expression.
+// pick is the part of a template after the arrow: a path, a regular expression, or a header.
 type pick struct {
 	source  string
 	steps   []step
 	pattern *regexp.Regexp
+	varying text // the source of the pattern, if it has placeholders
+	header  string
 	second  *pick // the path after a comma, in a fetch; it picks the values, and the first path picks their offsets
 }
 
@@ -37,7 +42,10 @@ const (
 // stepSyntax matches .name, ."name", [0] or [], and an optional question mark.
 var stepSyntax = regexp.MustCompile(`^(?:\.([^.\[\]"?\s|]+)|\."([^"]+)"|\.?\[(-?\d{1,9})?\])(\?)?`)
 
-const pickAdvice = "write a path such as .value, .rows[0].v or .items[], or a regular expression such as /value=(\\d+)/"
+const pickAdvice = "write a path such as .value, .rows[0].v or .items[], or a regular expression such as /value=(\\d+)/, " +
+	"or a header such as header.ETag"
+
+const headerPrefix = "header."
 
 // parsePick reads a range of the source.
 func (p *parser) parsePick(from, end int) (*pick, error) {
@@ -50,6 +58,12 @@ func (p *parser) parsePick(from, end int) (*pick, error) {
 		return result, nil
 	case strings.HasPrefix(result.source, "."+base64Filter):
 		return result, p.parsePath(result, from+len("."), end)
+	case strings.HasPrefix(result.source, headerPrefix) && !p.picksRecords:
+		result.header = http.CanonicalHeaderKey(result.source[len(headerPrefix):])
+		if !headerName.MatchString(result.header) {
+			return nil, p.errorAt(from, "invalid header name").Try(pickAdvice)
+		}
+		return result, nil
 	case result.source[0] == '/':
 		return result, p.parsePattern(result, from)
 	}
@@ -100,10 +114,30 @@ func (p *parser) parsePath(result *pick, from, end int) error {
 	return nil
 }
 
+var patternPlaceholder = regexp.MustCompile(`\{((key|value|new)\}|` + sourceSyntax + `:)`)
+
+// scanAside is scan for a pattern or a header, where {value} does not give the server the operation's argument.
+func (p *parser) scanAside(from, to int) (text, error) {
+	before := len(p.used)
+	parts, err := p.scan(from, to)
+	added := slices.DeleteFunc(p.used[before:], func(name string) bool { return name == "value" })
+	p.used = p.used[:before+len(added)]
+	return parts, err
+}
+
 func (p *parser) parsePattern(result *pick, from int) (err error) {
 	expression, isClosed := strings.CutSuffix(result.source[1:], "/")
 	if !isClosed || expression == "" {
 		return p.errorAt(from, "expected a regular expression between two slashes").Try(pickAdvice)
+	}
+	if patternPlaceholder.MatchString(expression) && !p.picksRecords {
+		if result.varying, err = p.scanAside(from+1, from+1+len(expression)); err != nil {
+			return err
+		}
+		for i := range result.varying {
+			result.varying[i].escape = func(value string) string { return "(?:" + regexp.QuoteMeta(value) + ")" }
+		}
+		expression = result.varying.fill(nil)
 	}
 	if result.pattern, err = regexp.Compile(expression); err != nil {
 		return p.errorAt(from, "%v", err).Try(regexpAdvice)
@@ -119,19 +153,42 @@ func (p *pick) from(r Response, values Values) (any, error) {
 	switch {
 	case p == nil:
 		return r.value, nil
+	case p.header != "" && r.header.Get(p.header) == "":
+		return nil, fmt.Errorf("it has no %s", p.source)
+	case p.header != "":
+		return r.header.Get(p.header), nil
 	case p.pattern == nil:
 		return follow(p.steps, r.value, lookup{values, r.protocol == GRPC})
 	}
 
-	match := p.pattern.FindStringSubmatch(r.body)
+	pattern := p.pattern
+	if p.varying != nil {
+		var err error
+		if pattern, err = regexp.Compile(p.varying.fill(values)); err != nil {
+			return nil, err
+		}
+	}
+	match := pattern.FindStringSubmatch(r.body)
 	switch len(match) {
 	case 0:
 		return nil, fmt.Errorf("it does not match %s", p.source)
 	case 1:
 		return true, nil
 	}
+	if r.IsPage() { // a form's token may have &#43; for +
+		return html.UnescapeString(match[1]), nil
+	}
 	return match[1], nil
 }
+
+// hasValue reports whether the pick returns a part of the response, and not only that it matches.
+func (p *pick) hasValue() bool { return p != nil && (p.pattern == nil || p.pattern.NumSubexp() > 0) }
+
+// HasPick reports whether the template has an arrow.
+func (t *Template) HasPick() bool { return t.pick != nil }
+
+// PicksLocation reports whether the result is the Location header. A redirect is then the wanted response.
+func (t *Template) PicksLocation() bool { return t.pick != nil && t.pick.header == "Location" }
 
 // endsWith reports whether the last step of the path is this field.
 func (p *pick) endsWith(field string) bool {

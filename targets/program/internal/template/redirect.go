@@ -1,5 +1,27 @@
 package template
 
+import "net/http"
+
+// Visit is what a browser would know about a chain of redirects, beside its last response.
+type Visit struct {
+	From, To     string         // the paths of the first request and of the last location
+	Cookies      []*http.Cookie // that the responses have set
+	AfterEffect  bool           // the last request only fetched the page that follows a write
+	AsksForLogin bool           // it has led to the login page
+}
+
+// WithHeader returns the response with its HTTP headers.
+func (r Response) WithHeader(header http.Header) Response {
+	r.header = header
+	return r
+}
+
+// AsSuccess returns a redirect as a successful response.
+func (r Response) AsSuccess() Response {
+	r.isError = false
+	return r
+}
+
 // Redirect is what a response with a 3xx status says about the effect of its request.
 type Redirect int
 

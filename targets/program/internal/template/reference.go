@@ -12,8 +12,11 @@ const (
 	FromFormed   = "formed"   // the responses to the requests that have set up the cluster
 )
 
-// referenceSyntax matches SOURCE:PATH. The path may contain placeholders.
-const referenceSyntax = `(?:` + FromRead + `|` + FromPrevious + `|` + FromFormed + `):[.\[/](?:[^{}]|\{[a-z]+\})*`
+const sourceSyntax = `(?:` + FromRead + `|` + FromPrevious + `|` + FromFormed + `)`
+
+// referenceSyntax matches SOURCE:PATH. The path may contain placeholders, or the counts of a regular expression. It also matches the
+// bare name of a header, so that this mistake is explained.
+const referenceSyntax = sourceSyntax + `:(?:[.\[/A-Z]|header)(?:[^{}]|\{[a-z\d,]+\})*`
 
 // scopes says where each source may be used.
 var scopes = map[string]string{
@@ -37,7 +40,8 @@ func (t *Template) References() []Reference { return t.references }
 // parseReference reads a range that begins and ends with a brace.
 func (p *parser) parseReference(source string, start, end int) error {
 	if !slices.Contains(p.allowed, source) {
-		return p.errorAt(start, "{%s:PATH} cannot be used here", source).Try("use it only " + scopes[source])
+		return p.errorAt(start, "{%s:PATH} cannot be used here", source).
+			Try("use it only " + scopes[source] + "; there, -H 'NAME: VALUE' after the path adds a header")
 	}
 
 	inner := *p
@@ -61,3 +65,6 @@ func (r Reference) In(responses []Response, values Values) (string, error) {
 	}
 	return "", fmt.Errorf("no response has a value for {%s}", r.Name)
 }
+
+// IsHeader reports whether the reference stands for a header of the response.
+func (r Reference) IsHeader() bool { return r.pick.header != "" }

@@ -23,6 +23,9 @@ type Response struct {
 	value    any        // the body as decoded JSON with json.Number, or else as a string
 	isError  bool       // according to the protocol
 	redirect Redirect
+	header   http.Header
+	// Visit is the zero value unless the protocol is HTTP.
+	Visit Visit
 }
 
 // HTTPResponse returns the response with a status and a body.
@@ -108,8 +111,35 @@ func (r Response) isRejected() bool {
 
 // DeniesAccess reports whether the server has not accepted the request's credentials.
 func (r Response) DeniesAccess() bool {
-	return r.status == http.StatusUnauthorized || r.status == http.StatusForbidden || r.code == codes.Unauthenticated ||
+	const statusSessionExpired = 419 // of Laravel
+	return r.Visit.AsksForLogin || r.status == statusSessionExpired ||
+		r.status == http.StatusUnauthorized || r.status == http.StatusForbidden || r.code == codes.Unauthenticated ||
 		r.code == codes.PermissionDenied
+}
+
+// IsRateLimited reports whether the status is 429.
+func (r Response) IsRateLimited() bool { return r.status == http.StatusTooManyRequests }
+
+// IsDeferred reports whether the status is 202.
+func (r Response) IsDeferred() bool { return r.status == http.StatusAccepted }
+
+// IsUnavailable reports whether the status is that of a server that is starting, or of a proxy without a server.
+func (r Response) IsUnavailable() bool {
+	return r.status >= http.StatusBadGateway && r.status <= http.StatusGatewayTimeout
+}
+
+// BlamesRequest reports whether the status says that the same request would be rejected again.
+func (r Response) BlamesRequest() bool {
+	temporary := []int{http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests}
+	return r.status/100 == 4 && !slices.Contains(temporary, r.status) || r.isRejected() || r.code == codes.NotFound
+}
+
+// BlamesServer reports whether the status says that the server could not serve the request.
+func (r Response) BlamesServer() bool {
+	if r.protocol == HTTP {
+		return r.status/100 == 5 || r.status == http.StatusRequestTimeout
+	}
+	return r.isError && !r.BlamesRequest()
 }
 
 var soundsExisting = regexp.MustCompile(`(?i)already.?(exists|(a )?member|in use)|exists already|BUSYGROUP`)

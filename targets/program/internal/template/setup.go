@@ -24,9 +24,12 @@ type SetupRequest struct {
 
 const eachPrefix = "each "
 
+const setupPrefixes = `^\s*(` + eachPrefix + `\s*)?(until\s+)?`
+
 var (
-	httpSetupStart  = regexp.MustCompile(`^\s*(` + eachPrefix + `\s*)?` + httpMethod + `\s+(:\d+)?/`)
-	redisSetupStart = regexp.MustCompile(`^\s*(` + eachPrefix + `\s*)?[A-Z][A-Z0-9._]*(\s|$)`)
+	httpSetupStart  = regexp.MustCompile(setupPrefixes + httpMethod + `\s+(:\d+)?/`)
+	httpSetupLine   = regexp.MustCompile(setupPrefixes + httpMethod + `\s+((:\d+)?/|` + urlStart + `)`)
+	redisSetupStart = regexp.MustCompile(setupPrefixes + `[A-Z][A-Z0-9._]*(\s|$)`)
 )
 
 // IsSetup reports whether the plan's "formed" consists of requests, and is not a script. Only a server that speaks Redis gets commands.
@@ -36,8 +39,8 @@ func IsSetup(formed string, speaks Protocol) bool {
 
 // ParseSetup parses a text for which [IsSetup] is true. The values of its placeholders name, number and ip are those of a node.
 func ParseSetup(formed string) ([]SetupRequest, error) {
-	protocol, start := HTTP, httpSetupStart
-	if !start.MatchString(formed) {
+	protocol, start := HTTP, httpSetupLine
+	if !httpSetupStart.MatchString(formed) {
 		protocol, start = Redis, redisSetupStart
 	}
 
@@ -59,6 +62,8 @@ func ParseSetup(formed string) ([]SetupRequest, error) {
 			request.Scope = EachNode
 		case t.Uses("key"):
 			request.Scope = EachKey
+		case t.Polls && t.Uses(FromFormed) && len(requests) > 0 && requests[len(requests)-1].Scope == EachKey: // it waits for that request
+			request.Scope = EachKey
 		}
 		requests = append(requests, request)
 	}
@@ -67,6 +72,9 @@ func ParseSetup(formed string) ([]SetupRequest, error) {
 
 // CheckSetup returns an error unless a response shows success. A path or a pattern after the arrow must find it.
 func (t *Template) CheckSetup(r Response, values Values, quote Quote) error {
+	if t.Polls {
+		return t.checkSuccess(Rules{}, r, values, quote)
+	}
 	if r.reportsError(t.pick) {
 		return errors.New(r.Describe(quote))
 	}

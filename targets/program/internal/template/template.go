@@ -36,6 +36,10 @@ type Template struct {
 	Protocol Protocol
 	// Port is the port that an HTTP or gRPC template names, or 0.
 	Port int
+	// Polls means that the template begins with "until", so its request is repeated until it succeeds.
+	Polls bool
+	// Headers are those that follow -H.
+	Headers Headers
 
 	name        string // for errors
 	summary     string
@@ -60,9 +64,15 @@ const grpcMethod = "GRPC"
 
 const httpMethod = `(GET|HEAD|POST|PUT|PATCH|DELETE|` + grpcMethod + `)`
 
+// urlStart matches the start of a placeholder that can stand for a whole URL.
+const urlStart = `\{(?:` + IDPlaceholder + `\}|` + sourceSyntax + `:)`
+
 var (
-	httpStart  = regexp.MustCompile(`^\s*` + httpMethod + `\s+(?::(\d+))?/`)
-	redisStart = regexp.MustCompile(`^\s*[A-Z][A-Z0-9._]*(\s|$)`)
+	httpStart = regexp.MustCompile(`^\s*` + httpMethod + `\s+(?::(\d+))?/`)
+	// requestStart also matches a request to a URL from a response, which alone could be taken for a Redis command.
+	requestStart = regexp.MustCompile(`^\s*(?:until\s+)?` + httpMethod + `\s+(?::(\d+))?(/|` + urlStart + `)`)
+	untilPrefix  = regexp.MustCompile(`^\s*until\s+`)
+	redisStart   = regexp.MustCompile(`^\s*[A-Z][A-Z0-9._]*(\s|$)`)
 )
 
 // ProtocolOf returns the protocol that a text appears to be written for, or "" if it does not look like a template.
@@ -81,10 +91,12 @@ func ProtocolOf(source string) Protocol {
 // Parse parses a template that may use the given placeholders, besides {env:NAME}. They include the sources of its references.
 // The name identifies it in errors. HTTP and gRPC templates are told apart by their method, so either protocol accepts both.
 func Parse(name, source string, protocol Protocol, placeholders []string) (*Template, error) {
+	until := untilPrefix.FindString(source)
+	source = source[len(until):]
 	p := &parser{name: "template for " + name, source: strings.TrimSpace(source), allowed: placeholders}
 	p.picksRecords = slices.Contains(placeholders, offsetPlaceholder)
 	words := strings.Fields(source)
-	t := &Template{Protocol: protocol, name: p.name, summary: strings.Join(words[:min(len(words), 2)], " ")}
+	t := &Template{Protocol: protocol, Polls: until != "", name: p.name, summary: strings.Join(words[:min(len(words), 2)], " ")}
 	parseRequest := p.parseRedis
 	if protocol != Redis {
 		parseRequest = p.parseHTTP
@@ -162,6 +174,11 @@ const base64Filter = "|base64"
 
 // placeholder matches {word} and {env:NAME}, each with an optional filter, and references. Other braces, such as those of JSON, are literal.
 var placeholder = regexp.MustCompile(`\{([a-z]+(?:\|(?:base\w*|b64|hex))?|env:[^{}]*|` + referenceSyntax + `)\}`)
+
+// masked returns the source with each placeholder overwritten, because a reference may contain spaces, quotes and question marks.
+func (p *parser) masked() string {
+	return placeholder.ReplaceAllStringFunc(p.source, func(found string) string { return strings.Repeat("_", len(found)) })
+}
 
 // scan splits a range of the source into literals and placeholders.
 func (p *parser) scan(from, to int) (text, error) {
@@ -242,7 +259,7 @@ func (p *parser) skipSpace(offset int) int {
 
 // findSpace returns the offset of the first white space in a range, or the end of the range.
 func (p *parser) findSpace(from, to int) int {
-	if i := strings.IndexAny(p.source[from:to], space); i >= 0 {
+	if i := strings.IndexAny(p.masked()[from:to], space); i >= 0 {
 		return from + i
 	}
 	return to

@@ -11,10 +11,14 @@ import (
 // FencedLock is the datatype of a lock whose acquire returns a token. It uses the templates of a lock.
 const FencedLock = "fenced-lock"
 
+// RequestsWorkload is the workload that sends only named calls.
+const RequestsWorkload = "requests"
+
 // recommended has a workload for each smallest set of templates that can test a datatype, in the order of preference. Templates do not
 // show whether a queue is ordered or a lock has tokens, so it has the workloads that demand less.
 var recommended = []harness.Workload{
 	{Name: "register", Datatype: "register", Kinds: []string{"read", "write"}},
+	{Name: writeOnceWorkload, Datatype: "register", Kinds: []string{"read", "write"}},
 	{Name: "append", Datatype: "list", Kinds: []string{"append", "read"}},
 	{Name: "set", Datatype: "set", Kinds: []string{"add", "read"}},
 	{Name: "member-set", Datatype: "set", Kinds: []string{"add", "remove", "contains"}},
@@ -36,16 +40,22 @@ func Recommendation(name string) *harness.Workload {
 func (c *Calls) Recommended() []string {
 	var names []string
 	for _, w := range recommended {
-		if c.Serves(w) {
+		if c.Serves(w) && (w.Name != writeOnceWorkload || c.AssignsIDs()) {
 			names = append(names, w.Name)
 		}
+	}
+	if len(c.Named()) > 0 {
+		names = append(names, RequestsWorkload)
 	}
 	return names
 }
 
 // Serves reports whether each operation that a workload needs has a template of the workload's datatype.
 func (c *Calls) Serves(w harness.Workload) bool {
-	if w.Datatype == "" {
+	if w.Name == RequestsWorkload {
+		return len(c.Named()) > 0
+	}
+	if w.Datatype == "" || w.Datatype == "register" && c.AssignsIDs() && w.Name != writeOnceWorkload {
 		return false
 	}
 	for _, f := range required(w) {
@@ -86,14 +96,14 @@ func (o Operation) functions() []string {
 func (c *Calls) checkComplete() error {
 	for _, call := range c.all {
 		candidates := slices.DeleteFunc(slices.Clone(recommended), func(w harness.Workload) bool { return w.Datatype != call.Datatype })
-		if slices.ContainsFunc(candidates, c.Serves) {
+		if call.IsNamed() || slices.ContainsFunc(candidates, c.Serves) {
 			continue
 		}
 
 		// Advise the workload that needs this call, or the first one if the call is optional.
 		i := max(0, slices.IndexFunc(candidates, call.isNeededBy))
 		return advice.Refuse("the calls are not enough to test a %s", call.Datatype).
-			Try("add a template for " + prose.And(c.missing(candidates[i])))
+			Try("add a template for " + prose.And(c.missing(candidates[i])) + "; if only the success of " + call.F + " matters, give it another name")
 	}
 	return nil
 }

@@ -1,0 +1,74 @@
+package clients
+
+import (
+	"bytes"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"time"
+)
+
+// jar holds cookies, and is never changed in place. All nodes count as one secure site, as they would behind a load balancer on localhost,
+// so Domain and Secure are ignored. A deleted cookie stays in the jar, to hide a cookie of "formed" with the same name.
+type jar []*http.Cookie
+
+// cookiesOf returns the cookies that a response sets. Only the server decides when they expire, because its clock may be skewed.
+func cookiesOf(r *response) (set jar) {
+	for _, line := range r.header.Values("Set-Cookie") {
+		c, err := http.ParseSetCookie(line)
+		if err != nil {
+			continue
+		}
+		if !strings.HasPrefix(c.Path, "/") {
+			c.Path = path.Dir(r.request.URL.Path)
+		}
+		now, err := http.ParseTime(r.header.Get("Date"))
+		if err != nil {
+			now = time.Now()
+		}
+		if c.MaxAge == 0 && !c.Expires.IsZero() && !c.Expires.After(now) {
+			c.MaxAge = -1
+		}
+		set = append(set, c)
+	}
+	return set
+}
+
+// with returns the jar after some cookies have been set.
+func (j jar) with(set jar) jar {
+	for _, c := range set {
+		isReplaced := func(old *http.Cookie) bool { return old.Name == c.Name && old.Path == c.Path }
+		j = append(slices.DeleteFunc(slices.Clone(j), isReplaced), c)
+	}
+	return j
+}
+
+// addTo adds the cookies for a request's path, except those that the plan's own Cookie header has.
+func (j jar) addTo(request *http.Request) {
+	longestFirst := func(a, b *http.Cookie) int { return len(b.Path) - len(a.Path) }
+	for _, c := range slices.SortedStableFunc(slices.Values(j), longestFirst) {
+		isInScope := strings.HasPrefix(request.URL.Path+"/", strings.TrimSuffix(c.Path, "/")+"/")
+		if isInScope && c.MaxAge >= 0 && len(request.CookiesNamed(c.Name)) == 0 {
+			request.AddCookie(c)
+		}
+	}
+}
+
+// isSecret tells a session from a setting such as lang=en_US, whose value also stands for other things.
+func isSecret(c *http.Cookie) bool {
+	const minLength = 12
+	return len(c.Value) >= minLength
+}
+
+func placeholderOf(c *http.Cookie) string { return "{cookie:" + c.Name + "}" }
+
+// redact removes the cookies from a text. The clients' own cookies are too many for the run's redactor.
+func (j jar) redact(text []byte) []byte {
+	for _, c := range j {
+		if isSecret(c) {
+			text = bytes.ReplaceAll(text, []byte(c.Value), []byte(placeholderOf(c)))
+		}
+	}
+	return text
+}
