@@ -67,7 +67,7 @@ func (e *explorer) conclude() {
 func (e *explorer) adoptAPI() {
 	p := &e.Plan
 	if len(p.Calls) == 0 {
-		p.Calls = []string{"read=", "write="}
+		p.Calls = e.api.Calls()
 	}
 	p.Calls = slices.Clone(p.Calls)
 	for i, call := range p.Calls {
@@ -84,7 +84,9 @@ func (e *explorer) adoptAPI() {
 	if p.ElsewhereIf != "" {
 		e.Found = append(e.Found, fmt.Sprintf("followers respond with %q, which the plan takes for a request without effect", p.ElsewhereIf))
 	}
-	if !slices.ContainsFunc(p.Calls, func(call string) bool { return strings.HasPrefix(call, "cas=") }) {
+	if e.api.IsSet {
+		e.Found = append(e.Found, "a key keeps all its values, so the plan tests it as a set")
+	} else if !slices.ContainsFunc(p.Calls, func(call string) bool { return strings.HasPrefix(call, "cas=") }) {
 		e.Unknown = append(e.Unknown, `compare-and-set is not tested; if the server has it, add "cas" to "calls"`)
 	}
 }
@@ -116,6 +118,8 @@ func (e *explorer) whatIsMissing() string {
 		return fmt.Sprintf("the plan speaks %s, but no port of the server does", e.target.plan.Speaks)
 	case protocol == "grpc":
 		return `gRPC methods are not guessed; describe them under "calls", as in read: 'GRPC /kv.KV/Get {"key": "{key}"} -> .value'`
+	case e.search.Rejected != "":
+		return e.search.Rejected + `. Describe the requests under "calls": see ` + cmdline.New("help", "requests").Typed()
 	case e.search.Stalled != "":
 		return e.search.Stalled + ". If the server needs other nodes for a write, check that the command has their addresses"
 	case len(e.Plan.Calls) > 0:

@@ -61,6 +61,11 @@ func (pr Project) FromCommand(ctx context.Context, flags plans.Plan) error {
 	}
 	if err == nil && found.IsComplete {
 		found.Plan, err = pr.tryPlan(ctx, found.Plan)
+		if errors.Is(err, harness.ErrRefused) && len(p.Calls) == 0 { // every run would refuse the guessed calls too
+			found.Plan.Calls = nil
+			found.Plan.EmptyIf = p.EmptyIf
+			found.Plan.ElsewhereIf = p.ElsewhereIf
+		}
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -2,6 +2,7 @@ package discover
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,7 @@ import (
 type API struct {
 	Read, Write          string
 	EmptyIf, ElsewhereIf string
+	IsSet                bool // Write adds an element, and Read returns all of them
 }
 
 // Node is the HTTP port of one node.
@@ -46,6 +48,8 @@ type Search struct {
 
 	// Stalled is a sentence about the last write that got no response, or "".
 	Stalled string
+	// Rejected is a sentence about the last guess that read a value back but that a run would refuse, or "".
+	Rejected string
 
 	used int
 }
@@ -55,8 +59,15 @@ type Search struct {
 func (s *Search) Find(ctx context.Context, nodes []Node, known API) (api API, doubts []string, found bool) {
 	for _, node := range nodes {
 		api = known
-		if known.Read == "" && !s.guess(ctx, node, &api) {
-			continue
+		isGuessed := known.Read == ""
+		if isGuessed {
+			if !s.guess(ctx, node, &api) {
+				continue
+			}
+			if err := s.learnDatatype(ctx, node, &api); err != nil {
+				s.reject(api, err.Error())
+				continue
+			}
 		}
 		sample := s.newValues()
 		if !s.write(ctx, node, api, sample) {
@@ -64,6 +75,10 @@ func (s *Search) Find(ctx context.Context, nodes []Node, known API) (api API, do
 		}
 
 		doubts = s.learnEmpty(ctx, node, &api)
+		if isGuessed && len(doubts) > 0 {
+			s.reject(api, doubts[0])
+			continue
+		}
 		if s.awaitValue(ctx, node, api, sample) {
 			return api, append(doubts, s.learnFollowers(ctx, nodes, &api, sample)...), true
 		}
@@ -81,6 +96,7 @@ type response struct {
 	template *template.Template
 	values   template.Values
 	status   int
+	header   http.Header
 	body     []byte
 }
 
@@ -115,11 +131,15 @@ func parse(source string) (*template.Template, error) {
 }
 
 // send sends a template's request, and follows no redirect.
-func (s *Search) send(ctx context.Context, node Node, source string, values template.Values) (r response, err error) {
+func (s *Search) send(ctx context.Context, node Node, source string, values template.Values) (response, error) {
+	return s.sendWithin(ctx, requestTimeout, node, source, values)
+}
+
+func (s *Search) sendWithin(ctx context.Context, timeout time.Duration, node Node, source string, values template.Values) (r response, err error) {
 	if r, err = (response{values: values}).as(source); err != nil {
 		return r, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	filled := r.template.Request(values)
 	request, err := http.NewRequestWithContext(ctx, filled.Method, "http://"+node.Name+filled.Target, bytes.NewReader(filled.Body))
@@ -130,6 +150,7 @@ func (s *Search) send(ctx context.Context, node Node, source string, values temp
 		request.Header.Set("Content-Type", filled.ContentType)
 	}
 	maps.Copy(request.Header, s.Header)
+	request.Host = cmp.Or(s.Header.Get("Host"), request.Host)
 
 	transport := http.Transport{
 		DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return node.Dial(ctx) },
@@ -141,6 +162,7 @@ func (s *Search) send(ctx context.Context, node Node, source string, values temp
 	}
 	defer func() { _ = received.Body.Close() }()
 	r.status = received.StatusCode
+	r.header = received.Header
 	r.body, err = io.ReadAll(io.LimitReader(received.Body, maxBody))
 	return r, err
 }
@@ -232,10 +254,8 @@ func (s *Search) write(ctx context.Context, node Node, api API, values template.
 // awaitValue reports whether a node returns a written value soon.
 func (s *Search) awaitValue(ctx context.Context, node Node, api API, values template.Values) bool {
 	for deadline := time.Now().Add(visibilityTimeout); ; {
-		if r, err := s.send(ctx, node, api.Read, values); err == nil {
-			if value, _ := r.outcome(template.Number, api); value == values["value"] {
-				return true
-			}
+		if r, err := s.send(ctx, node, api.Read, values); err == nil && api.shows(r, values) {
+			return true
 		}
 		if time.Now().After(deadline) || !harness.Wait(ctx, pollInterval) {
 			return false
@@ -250,8 +270,8 @@ func (s *Search) learnEmpty(ctx context.Context, node Node, api *API) (doubts []
 		return []string{fmt.Sprintf("a read of a missing key failed: %v", err)}
 	}
 	isEmpty := func(r response, api API) bool {
-		value, err := r.outcome(template.Number, api)
-		return err == nil && (value == "" || value == "null")
+		values, err := api.valuesIn(r)
+		return err == nil && len(values) == 0
 	}
 	if isEmpty(r, *api) {
 		return nil
@@ -264,7 +284,7 @@ func (s *Search) learnEmpty(ctx context.Context, node Node, api *API) (doubts []
 		api.EmptyIf = "^404"
 	case phrase != nil:
 		api.EmptyIf = regexp.QuoteMeta(string(phrase))
-	case strings.Contains(api.Read, " -> .") && err == nil && isEmpty(optional, *api):
+	case strings.Contains(api.Read, " -> ") && err == nil && isEmpty(optional, *api):
 		api.Read += "?"
 		return nil
 	}

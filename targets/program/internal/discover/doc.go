@@ -1,5 +1,5 @@
-// Package discover finds the HTTP requests that write and read a key of an unknown server. It sends guessed requests, so it must be given
-// only servers that run in a sandbox. Whatever it returns, it has seen work.
+// Package discover finds the HTTP requests that write and read a key of an unknown server, or the pages of an application. It sends
+// guessed requests, so it must be given only servers that run in a sandbox. Whatever it returns, it has seen work.
 package discover
 
 import (
