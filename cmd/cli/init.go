@@ -22,7 +22,8 @@ directory. Running init again updates the plan, and keeps your keys and
 comments. Flags set keys, as for capsize run.
 
 Without a command, the plan refers to a Compose file if you name one, or if this
-directory has one. init then starts nothing, because each run loads that file.`
+directory has one. init starts the project only if it is an application that you
+have trusted, to find its health checks.`
 
 func (a *app) initCommand() *cobra.Command {
 	var p plans.Plan
@@ -42,7 +43,7 @@ func (a *app) initCommand() *cobra.Command {
 			case err != nil:
 				return err
 			case file != "":
-				return project.FromCompose(file, service, p)
+				return project.FromCompose(c.Context(), file, service, p)
 			case service != "" || len(p.Entrypoint) > 0:
 				return advice.Refuse("--service and --entrypoint apply only to a Compose file").Try("name a Compose file, or remove the flag")
 			}

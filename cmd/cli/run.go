@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -12,7 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/starterplan"
 )
 
 const runHelp = `run starts a cluster, runs a workload while it injects faults, and checks the
@@ -61,6 +65,7 @@ func (a *app) runCommand() *cobra.Command {
 			if p, err = a.runner.Prepare(ctx, p); err != nil {
 				return err
 			}
+			a.proposePlan(p)
 			ctx = withBudget(ctx, budget)
 			if bisect != "" {
 				if p, err = a.runner.SizeFaultsOfBatch(ctx, p); err != nil {
@@ -86,6 +91,24 @@ func (a *app) runCommand() *cobra.Command {
 	planflags.MoveToTopic(c.Flags(), plankey.Run, "out", "jobs", "check-timeout", "check-memory", "bisect", "engine", "every-key")
 	a.completePlanFlags(c)
 	return c
+}
+
+// proposePlan prints a plan to start from, if capsize had to find the requests of an application itself.
+func (a *app) proposePlan(p plans.Plan) {
+	if !slices.Contains(p.Inspected, "calls") {
+		return
+	}
+	starter := a.runner.StarterPlan(p)
+	if starter == nil {
+		return
+	}
+
+	text := starterplan.Entry("compose", p.Compose) + starterplan.Entry("omit", p.Omit)
+	if !slices.Contains(p.Inspected, "connect") {
+		text += starterplan.Entry("connect", p.Connect)
+	}
+	fmt.Fprintf(a.Stderr, "\nThese requests check no data. To test more, start from this %s:\n", plans.DefaultFile)
+	fmt.Fprintln(a.Stderr, report.Printable(starterplan.Indented(text+starter.Text())))
 }
 
 func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs int) error {

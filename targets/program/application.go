@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/starterplan"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -111,4 +112,20 @@ func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) erro
 		return strings.Fields(name), err
 	}
 	return nil
+}
+
+// StarterPlan implements [starterplan.Source] from the project's files.
+func (c composeProject) StarterPlan() *starterplan.Plan {
+	if !inspect.MayHaveApplication(c.loaded.Project, builtin.Protocols()) {
+		return nil
+	}
+	return &starterplan.Plan{Database: c.choices.SQLService(builtin.Protocols())}
+}
+
+// StarterPlan implements [starterplan.Source].
+func (t *composeTarget) StarterPlan() *starterplan.Plan {
+	if t.application == nil || len(t.application.Requests) == 0 {
+		return nil
+	}
+	return &starterplan.Plan{Calls: t.plan.Calls, Database: t.choices.SQLService(builtin.Protocols())}
 }

@@ -20,7 +20,7 @@ func TestClientsReachAnApplicationThroughItsProxy(t *testing.T) {
 				t.Parallel()
 				w.expect("chmod 644 haproxy.cfg", 0)
 				run := "capsize run compose.yaml --allow-command --env COMPOSE_PROFILES=" + proxy + " --runtime " + runtime +
-					" --nemesis stop:" + proxy + " --time-limit 5s --interval 3s --fault-duration 300ms --rate 30 --seed 1"
+					" --workload register --nemesis stop:" + proxy + " --time-limit 5s --interval 3s --fault-duration 300ms --rate 30 --seed 1"
 
 				w.expect(run, exitcode.Valid, "http to "+proxy+" on port 80")
 				w.expect("cat results/runs/latest/nodes/"+proxy+"/server.log", 0, `"PUT /kv/`, farewell)

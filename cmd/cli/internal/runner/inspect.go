@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/starterplan"
 )
 
 // inspect returns the plan of a Compose project with what its servers say about themselves, and tells the user. A command inspects each
@@ -39,4 +40,13 @@ func (r *Runner) inspect(ctx context.Context, p plans.Plan) (plans.Plan, error) 
 		r.Display.Summarize(plans.Command(p.Compose).String(), found.Summary)
 	}
 	return found.ApplyTo(p), nil
+}
+
+// StarterPlan returns nil unless a plan is that of an application's Compose project.
+func (r *Runner) StarterPlan(p plans.Plan) *starterplan.Plan {
+	target, _ := r.Parts.TargetOf(p) // a run reports the error
+	if source, isProject := target.(starterplan.Source); isProject {
+		return source.StarterPlan()
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,8 +17,8 @@ import (
 )
 
 // FromCompose writes the plan for a Compose file, with the keys that flags have set. If service is not "", clients connect to that service
-// and to the other members of its cluster. It starts nothing: each run inspects the project as it is then.
-func (pr Project) FromCompose(file, service string, flags plans.Plan) error {
+// and to the other members of its cluster. The plan has no members or ports, because each run inspects the project as it is then.
+func (pr Project) FromCompose(ctx context.Context, file, service string, flags plans.Plan) error {
 	existing, err := readOwnPlan()
 	if err == nil && existing.IsProgram() && !existing.IsCompose() {
 		err = remedy.With(errors.New("it tests another server"), remedy.Plain("rename it to write a plan for "+report.Printable(file)))
@@ -41,7 +42,15 @@ func (pr Project) FromCompose(file, service string, flags plans.Plan) error {
 		return err
 	}
 
-	if err := errors.Join(pr.savePlan(existing, p, false), pr.writeWorkflow()); err != nil {
+	switch starter := pr.starterOf(ctx, p, file); {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case starter != nil:
+		err = pr.saveWithStarter(existing, p, *starter)
+	default:
+		err = pr.savePlan(existing, p, false)
+	}
+	if err := errors.Join(err, pr.writeWorkflow()); err != nil {
 		return err
 	}
 	if ignored := loaded.IgnoredKeys(); len(ignored) > 0 {

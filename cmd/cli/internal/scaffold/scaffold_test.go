@@ -59,7 +59,7 @@ func TestAnUntrustedPlanIsNeitherRunNorChanged(t *testing.T) {
 
 func TestThePlanOfAComposeFileIsNotTrusted(t *testing.T) {
 	project, _ := projectWith(t, "compose.yaml", "services: {store: {image: 'redis:8', command: redis-server}}")
-	if err := project.FromCompose("compose.yaml", "", plans.Plan{}); err != nil {
+	if err := project.FromCompose(t.Context(), "compose.yaml", "", plans.Plan{}); err != nil {
 		t.Fatal(err)
 	}
 

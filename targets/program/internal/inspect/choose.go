@@ -70,6 +70,9 @@ func (in *inspection) choose(ctx context.Context) (c choice, err error) {
 	if err := in.checkNoneFailed(ctx); err != nil {
 		return c, err
 	}
+	if err := in.checkEntryListens(ctx); err != nil {
+		return c, err
+	}
 	c.connect = in.where(func(s *server) bool { return slices.Contains(in.Choices.Connect, s.Node) })
 	if len(c.connect) == 0 {
 		if c.connect, err = in.chooseEntry(ctx); err != nil {
@@ -116,6 +119,9 @@ func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 	if published := slices.DeleteFunc(slices.Clone(candidates), isUnpublished); len(published) == 1 && !slices.ContainsFunc(candidates, group.isDatastore) {
 		candidates = published
 	}
+	if len(candidates) > 1 {
+		candidates = in.narrowToApplication(candidates)
+	}
 	if len(candidates) != 1 {
 		return nil, ambiguityError(candidates, groups)
 	}
@@ -133,7 +139,7 @@ func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 	}
 
 	connect := in.withSiblings(entry)
-	if entry.isDatastore() && in.Speaks == "" {
+	if entry.isDatastore() && (in.Speaks == "" || first.portOf(in.Speaks) == 0) {
 		return connect, in.checkNoneSilent(ctx, connect)
 	}
 	return connect, nil
@@ -146,6 +152,9 @@ func (in *inspection) checkNoneSilent(ctx context.Context, datastore []*server) 
 		isSilent := !s.seen.HasExited && len(s.seen.Ports) == 0 && !isIdle(s.Container)
 		if !isSilent || in.isIgnored(s) || in.isExcluded(s) || slices.Contains(datastore, s) {
 			continue
+		}
+		if s.keepsExiting() {
+			return silenceError(ctx, s)
 		}
 		err := fmt.Errorf("cannot tell whether %s is the server to test: %s", s.Node, describeListeners(s))
 		return advice.Error{Err: s.node.Explain(ctx, err)}.
@@ -299,6 +308,8 @@ func (in *inspection) clientPortOf(ctx context.Context, s *server, protocol stri
 		return 0, notServing(ctx, s, errors.New("it has exited"))
 	case s.datastore != nil && s.datastore.Name == protocol && s.facts == nil && len(in.Plan.Calls) == 0:
 		return 0, rejectionError(s, s.failure)
+	case len(s.seen.Ports) == 0:
+		return 0, silenceError(ctx, s)
 	case port != 0 && !slices.Contains(s.seen.Ports, port):
 		return 0, advice.Refuse("%s does not listen on port %d; %s", s.Node, port, describeListeners(s)).
 			Tryf("correct the port in %s or %s", remedy.Set("connect"), remedy.Set("port"))

@@ -11,13 +11,16 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/program/internal/discover"
+)
+
+// Outside containers, a run allows a minute for the start. An application that has needed much of that gets as long as in containers.
+const (
+	slowStart        = 30 * time.Second
+	slowStartTimeout = 5 * time.Minute
 )
 
 // conclude turns a choice into the keys of a plan, and into a summary.
@@ -25,10 +28,18 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 	var found plans.Plan
 	var doubts []string
 	if !(plans.Role{Plan: in.Plan}).Speaks() {
-		var err error
-		if found, doubts, err = in.findRequests(ctx, c); err != nil {
+		requests, err := in.findRequests(ctx, c)
+		if err != nil {
 			return plans.Inspection{}, err
 		}
+		found = requests.keys
+		doubts = requests.doubts
+		if requests.areNamed {
+			c = in.asApplication(c)
+		}
+	}
+	if c.isApplication && in.Plan.StartTimeout == 0 && time.Since(in.began) > slowStart {
+		found.StartTimeout = slowStartTimeout
 	}
 
 	facts := factsOf(c)
@@ -49,45 +60,6 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 	choices := in.choicesOf(c)
 	choices.addTo(&found)
 	return plans.Inspection{Found: found, Summary: in.summarize(c, facts, choices, found, doubts)}, nil
-}
-
-// apiTimeout is how long an application may take to serve a write, once it listens.
-const apiTimeout = 15 * time.Second
-
-// findRequests returns the keys that say how clients talk to the servers. For HTTP, it has seen those requests write and read a value.
-func (in *inspection) findRequests(ctx context.Context, c choice) (found plans.Plan, doubts []string, err error) {
-	if c.protocol != "http" && c.protocol != "grpc" {
-		return plans.Plan{Speaks: c.protocol}, nil, nil
-	}
-
-	var all []discover.Node
-	for _, s := range c.connect {
-		port := c.ports[s.Node]
-		all = append(all, discover.Node{Name: fmt.Sprint(s.Node, ":", port), Dial: s.dialer(port, in.TLS)})
-	}
-	in.Progress("trying requests")
-	search := discover.Search{Header: in.Header}
-	for deadline := time.Now().Add(apiTimeout); c.protocol == "http" && time.Now().Before(deadline) && harness.Wait(ctx, pollInterval); {
-		switch api, doubts, isFound := search.Find(ctx, all, discover.API{}); {
-		case isFound && api == in.BuiltInAPI:
-			return plans.Plan{Speaks: "http"}, doubts, nil
-		case isFound:
-			found.Calls = []string{"read=" + api.Read, "write=" + api.Write}
-			found.EmptyIf = cmp.Or(in.Plan.EmptyIf, api.EmptyIf)
-			found.ElsewhereIf = cmp.Or(in.Plan.ElsewhereIf, api.ElsewhereIf)
-			return found, doubts, nil
-		}
-	}
-	if ctx.Err() != nil {
-		return found, nil, ctx.Err()
-	}
-
-	refusal := advice.Refuse("clients would speak %s to %s, but capsize does not know the requests", c.protocol, describeEndpoints(c))
-	do := remedy.Textf("describe them (see docs/calls.md), as with %s", remedy.Set("call", "read=GET /items/{key}", "write=PUT /items/{key} {value}"))
-	if stores := filter(c.members, func(s *server) bool { return s.datastore != nil && !s.isMonitor() }); len(stores) > 0 {
-		do = remedy.Textf("%s; or test the datastore alone with %s", do, remedy.Set("connect", strings.Join(namesOf(groupsOf(stores)[0]), ",")))
-	}
-	return found, nil, refusal.Tryf("%s", do)
 }
 
 // factsOf returns what the servers with clients are. The result is the zero value if they are not a known datastore.
@@ -162,7 +134,7 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	name := strings.TrimSpace(facts.Name + " " + facts.Version)
 	clients := cmp.Or(c.protocol, "your client") + " to " + describeEndpoints(c)
 	if len(found.Calls) > 0 {
-		clients += ", with " + strings.Join(found.Calls, " and ")
+		clients += ", with " + prose.And(found.Calls)
 	}
 	if first := c.connect[0]; first.datastore != nil && first.datastore.Name == c.protocol {
 		clients += describeLogin(Override(LoginOf(in.project, first.datastore.Family, choices.Connect), in.Login))
@@ -189,7 +161,7 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	if ignored := in.Loaded.IgnoredKeys(); len(ignored) > 0 {
 		lines = append(lines, "ignored: "+strings.Join(ignored, ", "))
 	}
-	for _, note := range slices.Concat(in.Loaded.Notes, in.dataNotes(c, choices), in.jobNotes(), doubts) {
+	for _, note := range slices.Concat(in.Loaded.Notes, in.dataNotes(c, choices), in.jobNotes(), in.applicationNotes(c), doubts) {
 		lines = append(lines, "note: "+note)
 	}
 	return lines

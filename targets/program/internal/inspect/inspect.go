@@ -51,20 +51,23 @@ type Request struct {
 // inspection is the state of one call of [Inspect].
 type inspection struct {
 	Request
-	project *project.Project // with its images
-	servers []*server        // one for each container
-	started time.Time        // when the last container had started
+	project    *project.Project // with its images
+	servers    []*server        // one for each container
+	references references
+	began      time.Time // when the first container was about to start
+	started    time.Time // when the last container had started
 	// nodeNamed returns the node that has a host name or an address, or "".
 	nodeNamed func(host string) string
 }
 
 // Inspect starts a project, examines it, and removes it again.
 func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
-	in := &inspection{Request: r, project: r.Loaded.Clone()}
+	in := &inspection{Request: r, project: r.Loaded.Clone(), references: referencesIn(r.Loaded.Project)}
 	if _, err := serviceimage.Prepare(ctx, in.project, r.Runtime, r.Progress); err != nil {
 		return plans.Inspection{}, err
 	}
 	runtimesetup.Run(ctx, r.Runtime, r.Progress)
+	in.began = time.Now()
 	cluster, err := in.start(ctx)
 	if err != nil {
 		return plans.Inspection{}, fmt.Errorf("the Compose project did not start: %w", err)
@@ -146,9 +149,10 @@ func (in *inspection) watch(ctx context.Context) error {
 }
 
 // How long a container may take, after the last one has started, until the inspection stops waiting for it. A plan's start timeout
-// replaces the first three.
+// replaces the first four.
 const (
 	jobTimeout       = 5 * time.Minute  // to finish, if the plan says that it is a job
+	entryTimeout     = 3 * time.Minute  // to open its port, if it seems to be the entry point of an application
 	datastoreTimeout = 90 * time.Second // to speak the protocol that its name suggests
 	portTimeout      = 45 * time.Second // to open a port that it declares, or any port if it may be the application or a job
 	listenTimeout    = 15 * time.Second // to open any port
@@ -160,7 +164,7 @@ const (
 
 // isSettled reports whether waiting longer is unlikely to show more about a server.
 func (in *inspection) isSettled(s *server) bool {
-	waited := time.Since(in.started)
+	waited := in.sinceDependencies(s)
 	listens := len(s.seen.Ports) > 0
 	opensDeclared := slices.ContainsFunc(declaredPorts(s.Container), func(port int) bool { return slices.Contains(s.seen.Ports, port) })
 	switch {
@@ -172,6 +176,14 @@ func (in *inspection) isSettled(s *server) bool {
 		return time.Since(s.identified) > in.rejectionTimeout(s)
 	case s.datastore != nil:
 		return s.facts != nil && !s.facts.IsPartial || time.Since(s.identified) > examineTimeout
+	case in.isAwaitedEntry(s) && s.mayStillListen():
+		return waited > cmp.Or(in.Plan.StartTimeout, entryTimeout)
+	case in.isAwaitedEntry(s) && !s.keepsExiting(): // some servers listen before they have loaded the application
+		return time.Since(s.changed) > cmp.Or(in.Plan.StartTimeout, portTimeout)
+	case in.isAwaitedEntry(s):
+		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
+	case in.isWorker(s):
+		return waited > quietTime
 	case in.expectsDatastore(s) && !isProxy(s.Container):
 		return waited > cmp.Or(in.Plan.StartTimeout, datastoreTimeout)
 	case !opensDeclared && len(declaredPorts(s.Container)) > 0 && s.webPort() == 0 && !isProxy(s.Container):

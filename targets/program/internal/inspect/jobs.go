@@ -44,7 +44,8 @@ func (in *inspection) isAwaited(s *server) bool { return slices.Contains(in.Choi
 // mayBeJob reports whether a server is running, and nothing shows that it is meant to keep running.
 func (in *inspection) mayBeJob(s *server) bool {
 	isLasting := len(s.seen.Ports) > 0 || s.Restart.AfterSuccess || isIdle(s.Container) || in.Choices.names(s.Node)
-	return !s.seen.HasExited && !isLasting && !in.isIgnored(s)
+	isWorker := looksLikeWorker(s.Container) && slices.ContainsFunc(in.servers, in.isWebService)
+	return !s.seen.HasExited && !isLasting && !isWorker && !in.isIgnored(s)
 }
 
 // forgetFacts makes the inspection ask the datastores again, because a job may have changed their logins, topology or directories.
@@ -70,7 +71,7 @@ func (in *inspection) checkNoneFailed(ctx context.Context) error {
 	}
 	for _, s := range in.servers {
 		switch {
-		case in.mayBeJob(s) && time.Since(s.restarted) < listenTimeout: // its restart policy hides that it keeps failing
+		case in.mayBeJob(s) && s.keepsExiting(): // its restart policy hides that it keeps failing
 			return notServing(ctx, s, errors.New(describeListeners(s)))
 		case in.isAwaited(s) && !s.seen.HasExited:
 			return advice.Error{Err: s.node.Explain(ctx, fmt.Errorf("the job %s did not finish in time", s.Node))}.

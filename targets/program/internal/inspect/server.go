@@ -167,7 +167,11 @@ func (in *inspection) examine(ctx context.Context, s *server) {
 	family := s.datastore.Family
 	alike := in.where(func(other *server) bool { return other.datastore != nil && other.datastore.Name == s.datastore.Name })
 	own := LoginOf(in.project, family, []string{s.Node})
-	logins := []product.Login{Override(LoginOf(in.project, family, namesOf(alike)), in.Login), own}
+	shared := LoginOf(in.project, family, namesOf(alike))
+	if in.Speaks != "http" && in.Speaks != "grpc" { // or else the plan's login is that of an application
+		shared = Override(shared, in.Login)
+	}
+	logins := []product.Login{shared, own}
 
 	for i, login := range slices.Compact(logins) {
 		facts, err := in.examineAs(ctx, s, login)

@@ -1,0 +1,182 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
+)
+
+// requests say how clients talk to the servers, for a plan that does not.
+type requests struct {
+	keys     plans.Plan
+	doubts   []string
+	areNamed bool // the calls belong to no datatype
+}
+
+// requestSearch is the state of one call of findRequests.
+type requestSearch struct {
+	*inspection
+	discover.Search
+	choice   choice
+	nodes    []discover.Node
+	failures []string // of the last search for pages
+}
+
+// findRequests returns only HTTP requests that it has seen succeed.
+func (in *inspection) findRequests(ctx context.Context, c choice) (*requests, error) {
+	if c.protocol != "http" && c.protocol != "grpc" {
+		return &requests{keys: plans.Plan{Speaks: c.protocol}}, nil
+	}
+
+	search := requestSearch{inspection: in, Search: discover.Search{Header: in.headerWithLogin()}, choice: c}
+	for _, s := range c.connect {
+		port := c.ports[s.Node]
+		search.nodes = append(search.nodes, discover.Node{Name: fmt.Sprint(s.Node, ":", port), Dial: s.dialer(port, in.TLS)})
+	}
+	in.Progress("trying requests")
+	for _, find := range search.steps() {
+		if found := find(ctx); found != nil || ctx.Err() != nil {
+			return found, ctx.Err()
+		}
+	}
+	return nil, search.refusal()
+}
+
+func (in *inspection) headerWithLogin() http.Header {
+	request := http.Request{Header: http.Header{}}
+	if in.Login.User != "" {
+		request.SetBasicAuth(in.Login.User, in.Login.Password)
+	}
+	maps.Copy(request.Header, in.Header)
+	return request.Header
+}
+
+// step returns nil if it has found nothing.
+type step func(context.Context) *requests
+
+func (r *requestSearch) steps() []step {
+	layout := r.layoutOf(r.choice)
+	switch {
+	case r.choice.protocol != "http":
+		return nil
+	case needsDatatype(r.Plan), layout.hasPeers() && !layout.hasBackend(): // that a datastore's health check succeeds is no verdict on it
+		return []step{r.findDatatype}
+	case r.choice.isApplication: // a server without any page may be a key-value store in front of another
+		return []step{r.findPages, r.findDatatype}
+	}
+	return []step{r.findDatatype, r.findPages}
+}
+
+// needsDatatype reports whether a plan has keys that mean nothing for named calls.
+func needsDatatype(p plans.Plan) bool {
+	return p.Workload != "" && p.Workload != "requests" || p.Promises != "" || p.EmptyIf != ""
+}
+
+// apiTimeout is how long a server may take to serve a request, once it listens.
+const apiTimeout = 15 * time.Second
+
+// findDatatype guesses requests that write a value and read it back.
+func (r *requestSearch) findDatatype(ctx context.Context) *requests {
+	for deadline := time.Now().Add(apiTimeout); time.Now().Before(deadline) && harness.Wait(ctx, pollInterval); {
+		switch api, doubts, isFound := r.Find(ctx, r.nodes, discover.API{EmptyIf: r.Plan.EmptyIf}); {
+		case isFound && api == r.BuiltInAPI:
+			return &requests{keys: plans.Plan{Speaks: "http"}, doubts: doubts}
+		case isFound:
+			keys := plans.Plan{Calls: api.Calls(), EmptyIf: api.EmptyIf, ElsewhereIf: cmp.Or(r.Plan.ElsewhereIf, api.ElsewhereIf)}
+			return &requests{keys: keys, doubts: doubts}
+		}
+	}
+	return nil
+}
+
+// findPages looks for health checks and the home page, for as long as the application seems to be starting.
+func (r *requestSearch) findPages(ctx context.Context) *requests {
+	layout := r.layoutOf(r.choice)
+	var declared []string
+	for _, c := range slices.Concat(layout.choices.containers(layout.choices.Connect), layout.front) {
+		declared = append(declared, healthPathsOf(r.project.Container(c.Node))...)
+	}
+
+	for began := time.Now(); ; {
+		pages := r.FindPages(ctx, r.nodes, declared)
+		r.failures = pages.Failures
+		timeout := apiTimeout
+		if len(pages.Calls) == 0 {
+			timeout = cmp.Or(r.Plan.StartTimeout, portTimeout)
+		}
+
+		// A servlet container responds with 404 until it has deployed the application.
+		isStarting := pages.IsStarting || len(pages.Calls) == 0 && len(declared) > 0
+		switch {
+		case isStarting && time.Since(began) < timeout && harness.Wait(ctx, pollInterval):
+		case len(pages.Calls) == 0:
+			return nil
+		default:
+			return &requests{keys: plans.Plan{Calls: pages.Calls}, doubts: r.reasons(), areNamed: true}
+		}
+	}
+}
+
+// healthPathsOf returns the paths that a container's health check requests, itself or in a mounted script.
+func healthPathsOf(c *project.Container) []string {
+	check := c.HealthCheck()
+	if check == nil {
+		return nil
+	}
+	command := strings.Join(check.Command(), " ")
+	for _, word := range strings.Fields(command) {
+		if !path.IsAbs(word) {
+			word = path.Join(cmp.Or(c.WorkingDir, c.Resolved.WorkingDir, "/"), word)
+		}
+		if strings.Contains(strings.ToLower(path.Base(word)), "health") { // any other file may be the whole application
+			command += "\n" + c.ReadFile(word)
+		}
+	}
+
+	env := launchOf(c).Env
+	paths := discover.PathsIn(os.Expand(command, func(variable string) string {
+		name, fallback, _ := strings.Cut(variable, ":-")
+		return cmp.Or(env[name], fallback)
+	}))
+	// A path becomes part of the stored plan, so it must not contain a token.
+	return filter(paths, func(target string) bool { return secret.New().Redact(target) == target })
+}
+
+// reasons says why requests that the user may expect are not used.
+func (r *requestSearch) reasons() []string {
+	if r.Rejected == "" {
+		return r.failures
+	}
+	return append(slices.Clip(r.failures), r.Rejected)
+}
+
+func (r *requestSearch) refusal() error {
+	c := r.choice
+	refusal := advice.Refuse("clients would speak %s to %s, but capsize does not know the requests", c.protocol, describeEndpoints(c))
+	refusal.Why = strings.Join(r.reasons(), "; ")
+
+	example := remedy.Set("call", "read=GET /items/{key}", "write=PUT /items/{key} {value}")
+	if c.isApplication && c.protocol == "http" && !needsDatatype(r.Plan) {
+		example = remedy.Set("call", "browse=GET /products")
+	}
+	do := remedy.Textf("describe them (see docs/calls.md), as with %s", example)
+	if stores := filter(c.members, func(s *server) bool { return s.datastore != nil && !s.isMonitor() }); len(stores) > 0 {
+		do = remedy.Textf("%s; or test the datastore alone with %s", do, remedy.Set("connect", strings.Join(namesOf(groupsOf(stores)[0]), ",")))
+	}
+	return refusal.Tryf("%s", do)
+}
