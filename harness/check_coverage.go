@@ -159,7 +159,7 @@ func (c *coverer) regionDelay() {
 func (res *Results) judgeOmittedSteps(events []Event) {
 	for _, e := range events {
 		if e.Kind == StepOmitted {
-			res.requireSensitivity(CoverageRule{Rule: "every step of the test was done", Detail: e.Text})
+			res.requireSensitivity(CoverageRule{Rule: rulename.EveryStep, Detail: e.Text})
 		}
 	}
 }

@@ -32,6 +32,9 @@ func (res *Results) decide() {
 		res.Verdict = Unknown
 		res.Reason = fmt.Sprintf("the run was interrupted after %s; no violation was found up to that point",
 			HowLong(duration(res.DurationMS)))
+	case res.invariantDoubt() != "":
+		res.Verdict, res.Reason = Unknown, res.invariantDoubt()
+		res.Vacuous = true
 	case open != "":
 		res.Verdict, res.Reason = Unknown, open
 	case missing >= 0:

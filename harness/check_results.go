@@ -120,6 +120,8 @@ type Results struct {
 	Divergence string `json:"divergence,omitempty"`
 	// Spread is nil unless the target is an [Application].
 	Spread *FailureSpread `json:"spread,omitempty"`
+	// Invariants are those of [RunInfo]: the checks of a plan.
+	Invariants []InvariantResult `json:"invariants,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

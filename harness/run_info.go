@@ -16,6 +16,7 @@ func newInfo(test Test, id string) RunInfo {
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
 		Accesses:         AccessesOf(test.Workload.Checker),
 		Application:      self.Application,
+		Invariants:       unevaluated(self.Invariants),
 		Exclusions:       self.Exclusions,
 		ManualRecovery:   self.ManualRecovery,
 		Upgrades:         self.Upgrades,

@@ -47,7 +47,9 @@ func (r *run) tryInvariants(ctx context.Context) (areRunnable bool) {
 			result.Reason = "cannot run, so the load was not started: " + r.describe(err)
 			areRunnable = false
 		default: // the load may create a missing table
-			r.test.Log.Warn("a check cannot run yet", "check", rule.Name, "error", r.describe(err))
+			warning := `the check "` + rule.Name + `" cannot run yet, and will be tried again after the load: ` + r.describe(err)
+			r.test.Log.Warn(warning)
+			r.watcher.update(func(s *Status) { s.Warning = warning })
 		}
 	}
 	return areRunnable

@@ -49,7 +49,7 @@ const (
 //  3. Workers make calls, and faults are injected, until the time limit. Each event is written to disk as it happens.
 //  4. All faults are healed, even if something failed.
 //  5. The cluster recovers, and a write and a read are tried through each node. Nodes are restarted if a fault needs that. Then the
-//     final reads are made.
+//     final reads are made, and the target's invariants are evaluated.
 //  6. The history is read back from disk and judged, while the cluster is stopped. Then results.json is written.
 //
 // The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
@@ -234,6 +234,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	}
 	if r.test.MeasureFailover {
 		return r.measureFailover(ctx)
+	}
+	if !r.tryInvariants(ctx) {
+		return nil
 	}
 	file, err := os.Create(r.folder.Path(store.HistoryFile))
 	if err != nil {

@@ -44,6 +44,8 @@ type Status struct {
 	Checked     int              // keys checked, in PhaseCheck
 	ToCheck     int
 	Found       bool // something is proven to be wrong; before PhaseCheck only with Test.Preview or FailFast
+	// Warning is the latest reason to expect that the run will be inconclusive, or "".
+	Warning string
 
 	began   time.Time // when the phase began
 	cluster Cluster

@@ -15,6 +15,9 @@ import (
 //	         62 ms later                            ·······
 //	5.642 s  n1 returned 9 for x                           ├─┤
 func draw(f harness.Finding, run harness.Results, leaders []storyRow, width, most int, st style) string {
+	if check := invariantOf(f, run); check != nil {
+		return drawFailure(check.Failure, width, most, st)
+	}
 	if len(f.Ops) == 0 {
 		return stackOf(f, width, most)
 	}

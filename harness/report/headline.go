@@ -54,6 +54,8 @@ func judgement(r harness.Results) string {
 	f, target := r.Findings[0], cmp.Or(targetName(r.Target), "the history")
 	broken := func(all []harness.Guarantee) string { return clean(string(f.Breaks(all)), 40) }
 	switch {
+	case invariantOf(f, r) != nil:
+		return strings.TrimSuffix(sentence(f.Explanation), ".")
 	case f.Required:
 		return violates(broken(r.Require.Guarantees)) + ", which you required"
 	case f.Promised && r.Target == "" && broken(r.Promises) == "":

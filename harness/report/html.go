@@ -34,6 +34,7 @@ type page struct {
 	Mark       float64 // where it is on the time axis, in percent; 0 if it is not
 	Cycle      []cycleRow
 	Stack      string // of a crash
+	Invariants []invariantRow
 	KnownBugs  []bugNote
 	Why        *whySection
 	Heat       *heatmap
@@ -115,6 +116,7 @@ func pageOf(in Input) page {
 	}
 	p.LongOutage = longOutageText(r)
 	p.Accounting = accountingRows(r)
+	p.Invariants = invariantRows(r)
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
 	p.Sites, p.MoreSites = namedSites(r, maxPageSites)

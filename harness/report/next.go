@@ -77,6 +77,9 @@ func nextSteps(in Input) []step {
 		}
 		return append(steps, failingKindSteps(in)...)
 	}
+	if isInvariantReason(r) {
+		return steps
+	}
 	steps = append(steps, unknownSteps(in)...)
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
 		return []step{realStep(in.Info)}
@@ -91,9 +94,9 @@ func nextSteps(in Input) []step {
 	return append(steps, heldSteps(in)...)
 }
 
-// isUnmetAfterLoad reports whether a rule says that the cluster did not recover, or that the final reads were incomplete.
+// isUnmetAfterLoad reports whether a rule says that the cluster did not recover, or that a step after the load was incomplete.
 func isUnmetAfterLoad(c harness.CoverageRule) bool {
-	return !c.Met && (c.Rule == rulename.Recovered || c.Rule == rulename.EveryKey)
+	return !c.Met && (c.Rule == rulename.Recovered || c.Rule == rulename.EveryKey || c.Rule == rulename.EveryStep)
 }
 
 // ruleRemedies has the advice for the coverage rules that explain an unknown verdict by themselves.

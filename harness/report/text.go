@@ -314,6 +314,7 @@ func (p *printer) full(in Input) {
 	for _, f := range facts(in) {
 		p.labelled(f.Label, f.Text)
 	}
+	p.invariants(in.Results)
 	p.outages(in)
 	p.line("")
 	p.ending(in, allCommands)
@@ -400,6 +401,9 @@ func (p *printer) ending(in Input, most int) {
 		if !inReason(r, note) {
 			p.paragraph("  ", 2, p.style.plain, p.reword(noteSentence(r, note), r.AdviceParts...))
 		}
+	}
+	if most < allCommands {
+		p.invariantSummary(r)
 	}
 	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above
 		p.labelled("tested", ran)

@@ -23,3 +23,6 @@ const (
 	AvailableAtEnd = "the system was available at the end of the run"
 	EveryKey       = "every key with an acknowledged write was read after the load"
 )
+
+// EveryStep is the rule that a run does not meet if one of its steps could not be done.
+const EveryStep = "every step of the test was done"

@@ -28,6 +28,8 @@ type restarts struct {
 	hasServed    bool // the server has been ready since it last started
 	isNoted      bool
 	lastFailure  string // the last line of the log when the server last exited before it was ready
+
+	failure serviceFailure // the latest, if the container is left alone
 }
 
 // restartsAfter reports whether the node's server starts again after this exit, by its policy or because a restart is waiting.
@@ -64,6 +66,7 @@ func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Even
 	switch {
 	case !isMember && e.Code != 0:
 		n.noteOnce("%s, which is left alone, has exited with %s", n.name, end.Text)
+		n.recordFailure(end, willRestart)
 	case !isMember:
 	case !willRestart:
 		n.reportExit(ctx, e, end)

@@ -50,6 +50,9 @@ func (v *runView) watch(s harness.Status) {
 		v.Clear()
 		fmt.Fprintln(v, overLine(v.last, v.width()))
 	}
+	if s.Warning != v.last.Warning && s.Warning != "" {
+		fmt.Fprintln(v, Hanging("! ", OneLine(s.Warning), v.width()))
+	}
 	if s.Phase == harness.PhaseLoad && s.Elapsed >= time.Duration(len(v.rates)+1)*time.Second {
 		v.rates = append(v.rates, s.Rate)
 	}
