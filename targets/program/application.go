@@ -40,6 +40,7 @@ func (t *composeTarget) recognizeApplication() {
 
 	t.application = new(*cmp.Or(declared, &harness.Application{}))
 	t.application.Dependencies = layout.Dependencies(roles)
+	t.serving.clients.IsApplication = true
 }
 
 // leaderProtocol returns the protocol in which a replicated dependency is asked for its leader.
