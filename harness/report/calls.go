@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
 )
 
 // The page has all calls up to these limits. Beyond them it has those nearest to the stories, or else to the faults.
@@ -33,7 +34,12 @@ type pageData struct {
 		Gap, Took, Process, Wrong []int // since the call before; -1 if it never returned; the index if it is wrong, else -1
 		Key, Text                 []string
 		Answered                  []bool
+		// Line and Outcome place the call in a [requestsPicture].
+		Line    []int            `json:",omitempty"`
+		Outcome []impact.Outcome `json:",omitempty"`
 	}
+
+	requests *requestsPicture // nil for a datastore
 }
 
 // dataOf returns the data of the script as JSON, deflated, in base64.
@@ -48,9 +54,13 @@ func dataOf(in Input, p *page) string {
 	if d.Low, d.High = p.Heat.Low, p.Heat.High; p.Clients != nil {
 		d.Strips = p.Clients.Strips
 	}
+	if p.Requests != nil {
+		d.requests = p.Requests
+		d.Strips = p.Requests.Strips
+	}
 	around := momentsOf(p.Stories)
-	if len(around) == 0 {
-		around = moments{0}
+	if len(around) == 0 || p.Grid != nil {
+		around = append(around, 0)
 		for _, f := range struckFaults(in.Results.Faults) {
 			around = append(around, f.StartMS)
 		}
@@ -100,6 +110,10 @@ func (d pageData) withCalls(in Input, wrong map[int]bool, around moments, within
 		c.Gap, c.Took, c.Process, c.Wrong = append(c.Gap, at-last), append(c.Took, took), append(c.Process, p.Process), append(c.Wrong, index)
 		c.Key, c.Answered = append(c.Key, keysOf(op)), append(c.Answered, p.Answered())
 		c.Text = append(c.Text, strings.TrimSpace(clean(opText(op, nil), 200)+outcomeNote(op)+" "+clean(op.Error, 80)))
+		if d.requests != nil {
+			c.Line = append(c.Line, d.requests.lineOf(p))
+			c.Outcome = append(c.Outcome, d.requests.outcomeOf(p))
+		}
 		last = at
 	}
 	return d

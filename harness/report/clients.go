@@ -31,6 +31,7 @@ type clientsPicture struct {
 type strip struct {
 	Client, Y, H int
 	Node         string
+	Request      string `json:",omitempty"` // in a [requestsPicture]
 }
 
 // placed is a text at a place, in percent of the length of its axis.
@@ -52,6 +53,9 @@ const (
 )
 
 func clientsPictureOf(in Input, first ...string) *clientsPicture {
+	if isApplication(in.Results) {
+		return nil
+	}
 	p := &clientsPicture{Backends: len(in.Info.ServingNodes()) < len(in.Info.Nodes)}
 	end, nodes := loadLength(in), map[int]string{}
 	cells := map[int]*[clientCells][3]time.Duration{}
@@ -83,7 +87,7 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 				continue
 			}
 			drawClient(&paths, cells[client], p.Height, width)
-			p.Strips = append(p.Strips, strip{client, p.Height, width, clean(node, 20)})
+			p.Strips = append(p.Strips, strip{Client: client, Y: p.Height, H: width, Node: clean(node, 20)})
 			p.Height += width + 1
 		}
 		if p.Height == top {

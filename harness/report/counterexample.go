@@ -22,7 +22,7 @@ func findingHeadline(f harness.Finding, phrases phrasebook) string {
 	switch {
 	case f.Guarantee == harness.Converges:
 		return upper(firstSentence(f))
-	case len(f.Ops) == 0 || f.Guarantee == harness.Durable || isTransaction(f.Ops[0]):
+	case len(f.Ops) == 0 || f.Guarantee == harness.Durable || isTransaction(f.Ops[0]) || isOutageFinding(f):
 		return upper(cmp.Or(sentence(f.Summary), sentence(f.Explanation), clean(f.Name, 60)))
 	}
 	return cmp.Or(missedText(f, phrases), upper(firstSentence(f)))

@@ -16,6 +16,7 @@
 //   - phrases.go: descriptions of single operations, built from the datatype's [harness.Phrase] values
 //   - stories.go, calls.go: the remaining timelines and the nearby operations, which run.js displays on demand
 //   - clients.go: the charts of responses by client and of latency
+//   - spread*.go, requests.go, faultlogs.go, application.go: the grid, timeline, logs and wording for an application
 //   - why.go, sequence*.go: the conclusions of `capsize why`, and their sequence diagram
 //   - metrics*.go, tally.go, losses.go: the numbers that a run contributes to a comparison
 //   - compare*.go, anomaly.go, needs.go, trials.go, cost.go: comparisons; tradeoff*.go: their verdicts, sentences and picture

@@ -13,6 +13,7 @@ import (
 // that still held. means returns the meaning of a name, or "". The width of lines is limited as in [Text].
 func Explain(w io.Writer, in Input, means func(name string) string, options TextOptions) error {
 	p := newPrinter(options)
+	in = withoutSoleLeaders(in)
 	r := withUnconfirmed(in.Results)
 	o := OutcomeOf(r)
 	p.paragraph("", 0, p.style.verdict(o), o.Glyph+" "+explainedHead(r))

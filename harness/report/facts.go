@@ -195,9 +195,11 @@ func checkedText(in Input) string {
 func heldTo(r harness.Results) string {
 	var all []string
 	for _, g := range r.Promises {
-		all = append(all, clean(string(g), 40))
+		if g != "" {
+			all = append(all, clean(string(g), 40))
+		}
 	}
-	if r.Require.Given() {
+	if r.Require.String() != "" {
 		all = append(all, clean(r.Require.String(), 200))
 	}
 	return strings.Join(all, ", ")

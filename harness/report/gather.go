@@ -57,7 +57,7 @@ func Gather(res harness.Results) (Input, error) {
 // againCommand returns the command that repeats a run which has a directory. That is the recorded command, unless it
 // would not work as a report shows it.
 func againCommand(res harness.Results, info harness.RunInfo) string {
-	if res.Require.Given() && res.Require.String() != info.Require.String() { // the run was checked again, with --require
+	if res.Require.String() != "" && res.Require.String() != info.Require.String() { // the run was checked again, with --require
 		if _, err := os.Stat(filepath.Join(res.Dir, store.ReproFile)); err == nil {
 			return planCommand(res.Dir, info).With("require", res.Require.String()).String()
 		}

@@ -51,6 +51,9 @@ func judgement(r harness.Results) string {
 	if len(r.Findings) == 0 || r.Verdict == harness.Unknown {
 		return ""
 	}
+	if text := applicationJudgement(r); text != "" {
+		return text
+	}
 	f, target := r.Findings[0], cmp.Or(targetName(r.Target), "the history")
 	broken := func(all []harness.Guarantee) string { return clean(string(f.Breaks(all)), 40) }
 	switch {

@@ -39,6 +39,8 @@ type page struct {
 	Why        *whySection
 	Heat       *heatmap
 	Clients    *clientsPicture
+	Grid       *gridPicture
+	Requests   *requestsPicture
 	Leaders    *leaderBand
 	Figures    []fact
 	Metrics    []fact
@@ -93,11 +95,13 @@ type checkRow struct {
 
 func pageOf(in Input) page {
 	in.Results = withUnconfirmed(in.Results)
+	in = withoutSoleLeaders(in)
 	r := in.Results
 	p := page{
 		Outcome: OutcomeOf(r), Target: targetName(r.Target), Setting: settingOf(in), Headline: headline(in), Clients: clientsPictureOf(in),
 		Figures: figuresOf(in), Next: nextSteps(in), Commands: pageCommands(in), Heat: heatmapOf(in), Checks: checkRows(r),
 		Setup: setupOf(in), Leaders: leaderBandOf(in), Why: whySectionOf(in), Metrics: metricFacts(in), Regions: regionRows(r.Regions),
+		Grid: gridPictureOf(in), Requests: requestsPictureOf(in),
 	}
 	for i := range p.Next {
 		p.Next[i].Text = upper(p.Next[i].Text)
@@ -131,19 +135,33 @@ func pageOf(in Input) page {
 		p.Findings = append(p.Findings, findingRowOf(f, r.Faults))
 	}
 	for _, note := range r.Notes {
-		p.Notes = append(p.Notes, noteText(note))
+		text := noteText(note)
+		if p.Grid != nil { // they qualify the grid, so they are sentences below it
+			text = noteSentence(r, note)
+		}
+		p.Notes = append(p.Notes, text)
 	}
 	for _, c := range r.Coverage {
 		p.Coverage = append(p.Coverage, harness.CoverageRule{Rule: sentence(c.Rule), Met: c.Met, Detail: sentence(c.Detail)})
 	}
 	p.Faults, p.MoreFaults = faultRows(r.Faults)
-	p.Logs, p.LogsAbout = troubleLogs(in, p.Story, p.Stories)
+	if p.Grid != nil {
+		p.Logs, p.LogsAbout = faultLogs(in, p.Story)
+	} else {
+		p.Logs, p.LogsAbout = troubleLogs(in, p.Story, p.Stories)
+	}
 	p.Data = dataOf(in, &p)
 	return p
 }
 
 // NameWidth returns the room, in characters, that the names beside the time chart need, or 0 if the default is enough.
-func (p page) NameWidth() int { return nameWidth(p.Clients, p.Leaders) }
+func (p page) NameWidth() int {
+	width := nameWidth(p.Clients, p.Leaders)
+	if p.Requests != nil {
+		return max(width, p.Requests.nameWidth())
+	}
+	return width
+}
 
 // settingOf says what was run, such as "register, 5 nodes, 30 s".
 func settingOf(in Input) string {

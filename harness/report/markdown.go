@@ -14,6 +14,7 @@ func Markdown(w io.Writer, in Input) error {
 	o := OutcomeOf(in.Results)
 	m := markdown{limit: markdownLimit}
 	m.block("# " + o.Glyph + " " + o.Word + ": " + escaped(headline(in)))
+	m.grid(spreadOf(in.Results))
 	m.fence(fullText(in))
 	for _, o := range in.offers {
 		m.block(o.Introduction)

@@ -55,6 +55,9 @@ func metricFacts(in Input) []fact {
 	if in.Info.Concurrency == 0 || in.Results.Ops.Total == 0 {
 		return nil
 	}
+	if isApplication(in.Results) {
+		return baselineFacts(in.Results)
+	}
 	metrics := metricsOf(in)
 	faults := measuredFaults(in)
 	terms := termsFor(faults)

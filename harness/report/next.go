@@ -61,7 +61,7 @@ func nextSteps(in Input) []step {
 		steps = append(steps,
 			step{Text: "only a partial history was checked; let the run finish to get a full verdict"})
 	}
-	if r.Verdict == harness.Valid && r.ByDefault && !slices.Contains(r.Promises, "") {
+	if r.Verdict == harness.Valid && r.ByDefault && !slices.Contains(r.Promises, "") && !isApplication(r) {
 		steps = append(steps, step{Text: defaultText(r), advice: promisesAdvice})
 	}
 	if r.Error != "" {
@@ -80,6 +80,9 @@ func nextSteps(in Input) []step {
 	if isInvariantReason(r) {
 		return steps
 	}
+	if hasOwnRemedy(r) {
+		return append(steps, failingKindSteps(in)...)
+	}
 	steps = append(steps, unknownSteps(in)...)
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
 		return []step{realStep(in.Info)}
@@ -92,6 +95,17 @@ func nextSteps(in Input) []step {
 		steps = append(steps, stepf("collect more operations with a longer %s, or try another --seed", remedy.Set("time-limit")))
 	}
 	return append(steps, heldSteps(in)...)
+}
+
+// hasOwnRemedy reports whether the reason of an unknown verdict says what to do.
+func hasOwnRemedy(r harness.Results) bool {
+	first := slices.IndexFunc(r.Coverage, func(c harness.CoverageRule) bool { return !c.Met })
+	if !isApplication(r) || !r.Vacuous || first < 0 {
+		return false
+	}
+	rule := r.Coverage[first]
+	isAdvised := func(advice remedy.Text) bool { return strings.Contains(rule.Detail, advice.String()) }
+	return rule.Rule == rulename.SurvivalTested || slices.ContainsFunc(r.AdviceParts, isAdvised)
 }
 
 // isUnmetAfterLoad reports whether a rule says that the cluster did not recover, or that a step after the load was incomplete.

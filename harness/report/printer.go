@@ -14,11 +14,10 @@ import (
 
 // printer collects the output line by line.
 type printer struct {
-	out     bytes.Buffer
-	width   int
-	drawn   int // see draw
-	faults  int // the most faults in a timeline; 0 means all
-	leaders int // see leaderRows
+	out   bytes.Buffer
+	width int
+	drawn int // see draw
+	textLayout
 	style   style
 	program string
 	page    string
@@ -28,9 +27,17 @@ type printer struct {
 	leaderLines int // written so far; they do not displace the table of unavailability
 }
 
+// textLayout says what a report leaves out to fit on a screen.
+type textLayout struct {
+	faults        int // the most faults in a timeline; 0 means all
+	leaders       int // see leaderRows
+	noTimeline    bool
+	rowPerService bool // the grid has only the worst of each service's faults
+}
+
 func newPrinter(options TextOptions) *printer {
 	p := &printer{width: max(60, options.Width), drawn: maxDrawnOps, style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
-		page: options.Page, leaders: maxExampleLeaders, wording: options.Wording, naming: options.Naming}
+		page: options.Page, textLayout: textLayout{leaders: maxExampleLeaders}, wording: options.Wording, naming: options.Naming}
 	if options.Width == 0 {
 		p.width = 80
 	}

@@ -17,6 +17,9 @@ func figuresOf(in Input) []fact {
 	if r.Ops.Total == 0 {
 		return nil
 	}
+	if isApplication(r) {
+		return applicationFigures(r)
+	}
 	struck, effect := struckFaults(r.Faults), 0
 	for _, f := range struck {
 		if f.TookEffect {

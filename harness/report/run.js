@@ -10,20 +10,21 @@ const packed = Uint8Array.from(atob($('#data').textContent.replaceAll('-', '+').
 const data = await new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream('deflate'))).json()
 const stories = data.Stories ?? [], strips = data.Strips ?? [], calls = unpack(data.Calls)
 const area = $('#area'), tip = $('#tip'), brush = $('#brush')
-const logLines = all('#log tr:not(.told)')
+const logLines = all('#log tr:not(.told, .edge)')
 let story, cursor, logMoment, shown = [], from = 0, to = data.End
 
-// A call owns the time of its client until the next one.
+// A call owns the time of its client until the next one. For an application, each request on each node takes the place of a client.
 function unpack(c) {
   const last = new Map()
   let t = 0
   return (c.Gap ?? []).map((gap, i) => {
     t += gap / 10
-    const client = data.Clients ? c.Process[i] % data.Clients : c.Process[i], before = last.get(client)
+    const client = c.Line?.[i] ?? (data.Clients ? c.Process[i] % data.Clients : c.Process[i]), before = last.get(client)
     if (before) before.end = Math.min(before.end, t)
     last.set(client, {
       t, client, took: c.Took[i] / 10, process: c.Process[i], keys: c.Key[i].split('\t'), text: c.Text[i], id: c.Wrong[i],
       kind: c.Wrong[i] >= 0 ? 'wrong' : c.Answered[i] ? 'right' : 'none', strip: strips.find(s => s.Client == client),
+      outcome: c.Outcome?.[i],
       end: Math.min(data.End, data.Windows.find(w => t <= w[1])?.[1] ?? t),
     })
     return last.get(client)
@@ -59,7 +60,7 @@ function tell() {
 
 function tellInLog() {
   for (const row of all('#log .told')) row.remove()
-  for (const r of story.Rows.filter(r => r.Time)) {
+  for (const r of story.Rows.filter(r => r.Time && !($('#log .edge') && r.Kind.startsWith('fault')))) {
     const row = make('tr', '', r.Bad ? 'told bad' : 'told')
     row.append(make('td', r.Time), make('td'), make('td', r.Text))
     $('#log tbody').insertBefore(row, lineAfter(parseFloat(r.Time)))
@@ -113,7 +114,7 @@ function draw() {
   drawCalls(fine ? shown : [])
   for (const g of all('.coarse')) g.style.display = fine ? 'none' : ''
   for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${data.End / (to - from)} 1)`)
-  $('#leaders')?.setAttribute('style', `--start:${from};--end:${to}`)
+  for (const lanes of all('.lanes')) lanes.setAttribute('style', `--start:${from};--end:${to}`)
   drawTicks()
   $('#all').hidden = !closer
   $('#hint').textContent = closer && !whole
@@ -130,6 +131,10 @@ function drawCalls(some) {
     dots[c.kind] += box(X(c.t), Y(c), dot, 3)
     if (!c.strip) continue
     const [called, answered, end] = [c.t, c.took > patience ? Math.min(c.t + c.took, c.end) : c.t, c.end].map(t => clamp(X(t), -9, 1009))
+    if (c.outcome) {
+      bars['is-' + c.outcome] = (bars['is-' + c.outcome] ?? '') + box(called, c.strip.Y, Math.max(end - called, 0.2), c.strip.H)
+      continue
+    }
     bars.none += box(called, c.strip.Y, answered - called, c.strip.H)
     bars[c.kind] += box(answered, c.strip.Y, Math.max(end - answered, 0.2), c.strip.H)
   }
@@ -167,7 +172,8 @@ function point(call, top = stripsTop() + (call?.strip?.Y ?? 0)) {
   cursor = call
   tip.hidden = !call
   if (!call) return
-  const who = [...call.keys, call.strip?.Node, 'client ' + call.client, call.process != call.client && 'process ' + call.process]
+  const who = [...call.keys, call.strip?.Node]
+  if (!call.outcome) who.push('client ' + call.client, call.process != call.client && 'process ' + call.process)
   tip.replaceChildren(make('b', call.text), make('span', who.filter(Boolean).join(', ')),
     make('span', `at ${(call.t / 1000).toFixed(3)} s, ` + (call.took < 0 ? 'never completed' : `latency ${call.took || 'under 0.1'} ms`)))
   if (call.kind == 'wrong') tip.append(make('span', hasStory(call) ? 'anomaly: click to see its timeline' : 'anomaly', 'bad'))
@@ -191,7 +197,7 @@ function under(x, y) {
     return least(shown.filter(c => far(c) < 20), far)
   }
   const down = y - stripsTop()
-  if ($('#leaders') && down < 0) return null
+  if ($('.lanes') && down < 0) return null
   const strip = least(strips, s => Math.abs(s.Y + s.H / 2 - down)), own = shown.filter(c => c.strip == strip)
   const far = c => Math.max(beside(c.t), -beside(c.end), 0)
   return least(own.filter(c => c.kind == 'wrong' && far(c) < 4), far) ?? own.findLast(c => !far(c)) // a wrong answer is easily missed
@@ -243,13 +249,29 @@ function followKeys() {
   }
 }
 
+// Shows the timeline and the logs of the grid's cell that the address names: #cell-2-1.
+function showMoment() {
+  const moment = all('.moment').find(m => '#' + m.id == location.hash)?.dataset
+  for (const name of all('#requests b')) name.ariaCurrent = moment ? name.textContent == moment.request : null
+  if (!moment) return
+  $('#key').value = $('#client').value = ''
+  zoom(+moment.from, +moment.to)
+
+  const edge = least(all('#log .edge'), row => Math.abs(1000 * parseFloat(row.cells[0].textContent) - moment.at))
+  if (!edge) return
+  logMoment = edge
+  $('#log').closest('details').open = true
+  $('#log').scrollTop = edge.offsetTop
+}
+
 for (const part of all('.scripted')) part.hidden = false
 if (area) {
   for (const key of distinct(calls.flatMap(c => c.keys).filter(Boolean))) $('#key').add(new Option(key, key))
   for (const client of distinct(calls.map(c => c.client))) {
-    const node = strips.find(s => s.Client == client)?.Node
-    $('#client').add(new Option(node ? `${client} on ${node}` : client, client))
+    const strip = strips.find(s => s.Client == client)
+    $('#client').add(new Option(strip?.Node ? `${strip.Request ?? client} on ${strip.Node}` : client, client))
   }
+  if ($('#requests')) $('#key').parentNode.hidden = $('#key').length == 1
   $('#key').onchange = $('#client').onchange = window.onresize = () => zoom(from, to)
   $('#all').onclick = showEverything
   followPointer()
@@ -263,7 +285,12 @@ if ($('#log')) {
   $('#log-clear').onclick = clearLogFilters
   filterLog()
 }
-if (stories.length) {
-  window.onhashchange = () => { tell(); $('h1').scrollIntoView({block: 'nearest'}) }
+window.onhashchange = () => {
+  showMoment()
+  if (!stories.length || $(':target')) return
   tell()
+  $($('#spread') && location.hash ? '.story' : 'h1').scrollIntoView({block: 'nearest'})
 }
+if (stories.length) tell()
+if ($('#spread') && stories.length == 1 && story) $('.story nav').hidden = true
+showMoment()

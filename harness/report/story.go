@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
 )
 
 // storyRow is a step of a counterexample: when, what, and for how long. The terminal and the page show the same rows.
@@ -106,6 +107,9 @@ func background(f harness.Finding, faults []harness.FaultResult) (rows []storyRo
 
 // opSentence describes one operation of a counterexample. If the counterexample has several keys, it names the key.
 func opSentence(op harness.OpResult, f harness.Finding, phrases phrasebook, focus focus) string {
+	if f.Check == impact.Check || isOutageFinding(f) && op.Outcome != history.OK {
+		return unservedSentence(op)
+	}
 	var text string
 	all, namesKey := f.Ops, false
 	switch did := clean(f.Focus.Did[op.Index], maxPhraseLength); {

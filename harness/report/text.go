@@ -45,24 +45,34 @@ func Text(w io.Writer, in Input, options TextOptions) error {
 		simulate.pasted("simulate", simulate.command(simulateCommand(in).String()))
 		screen -= bytes.Count(simulate.out.Bytes(), []byte("\n"))
 	}
-	text := renderText(in, options, maxTextFaults, maxExampleLeaders)
-	tooLong := func() bool { return !options.Full && bytes.Count(text, []byte("\n")) >= screen }
-
-	// The descriptions of parameters go first, then all leaders but one, then faults, and only then the last leader.
-	if tooLong() {
-		in.Info.TuningDocs = nil
-		text = renderText(in, options, maxTextFaults, maxExampleLeaders)
-	}
-	for leaders := 1; leaders >= 0; leaders-- {
-		for faults := maxTextFaults; faults > 0 && tooLong(); faults-- {
-			text = renderText(in, options, faults, leaders)
-		}
-	}
+	text := fittedText(withoutSoleLeaders(in), options, screen)
 	if !options.Full {
 		text = withWhyCommand(text, in, options, screen)
 	}
 	_, err := w.Write(append(text, simulate.out.Bytes()...))
 	return err
+}
+
+// fittedText returns the report with as much detail as fits on the screen.
+func fittedText(in Input, options TextOptions, screen int) []byte {
+	if isApplication(in.Results) && !options.Full {
+		return applicationText(in, options, screen)
+	}
+	whole := textLayout{faults: maxTextFaults, leaders: maxExampleLeaders}
+	text := renderText(in, options, whole)
+	tooLong := func() bool { return !options.Full && bytes.Count(text, []byte("\n")) >= screen }
+
+	// The descriptions of parameters go first, then all leaders but one, then faults, and only then the last leader.
+	if tooLong() {
+		in.Info.TuningDocs = nil
+		text = renderText(in, options, whole)
+	}
+	for leaders := 1; leaders >= 0; leaders-- {
+		for faults := maxTextFaults; faults > 0 && tooLong(); faults-- {
+			text = renderText(in, options, textLayout{faults: faults, leaders: leaders})
+		}
+	}
+	return text
 }
 
 // withWhyCommand appends the command that explains a simulated violation, if the screen has room for it.
@@ -78,11 +88,9 @@ func withWhyCommand(text []byte, in Input, options TextOptions, screen int) []by
 	return text
 }
 
-// renderText returns the output of [Text]. Unless options.Full is set, its timeline has at most the given numbers of faults and
-// of leaders that served its operations.
-func renderText(in Input, options TextOptions, faults, leaders int) []byte {
+// renderText returns the output of [Text]. The layout applies unless options.Full is set.
+func renderText(in Input, options TextOptions, layout textLayout) []byte {
 	p := newPrinter(options)
-	p.leaders = leaders
 	below := 1 // commands at the end
 	if options.Runs == "" {
 		summary := summaryLine(in)
@@ -99,13 +107,13 @@ func renderText(in Input, options TextOptions, faults, leaders int) []byte {
 		p.full(in)
 	} else {
 		p.drawn = maxTextOps
-		p.faults = faults
+		p.textLayout = layout
 		p.trouble(in.Results)
 		p.counterexample(in)
 		above := p.out.Len()
 		p.silence(in.Results)
 		p.ending(in, below)
-		if len(in.Results.Findings) > 0 && bytes.Count(p.out.Bytes(), []byte("\n")) > maxTextLines+p.leaderLines {
+		if len(in.Results.Findings) > 0 && !isApplication(in.Results) && bytes.Count(p.out.Bytes(), []byte("\n")) > maxTextLines+p.leaderLines {
 			p.out.Truncate(above) // the page has the table
 			p.ending(in, below)
 		}
@@ -189,6 +197,7 @@ func Brief(r harness.Results) string {
 			text += " under " + harness.Counted(n, "fault")
 		}
 		text += upgradeClause(r)
+		text += survivalClause(r)
 		if len(r.NeverInjected) > 0 {
 			text += "; " + neverInjected(r.NeverInjected, r.Faults)
 		}
@@ -225,10 +234,14 @@ func (p *printer) counterexample(in Input) {
 		p.paragraph("  ", 2, p.style.plain, text+".")
 		p.line("")
 	}
-	p.drawing(f, r, leadershipsOf(in.Events, in.Info.Roles))
+	if !p.noTimeline || len(f.Ops) == 0 {
+		p.drawing(f, r, leadershipsOf(in.Events, in.Info.Roles))
+	}
 	if text := exampleText(f, r.Phrases); text != "" {
 		p.paragraph("  ", 2, p.style.plain, text+".")
-		p.line("")
+		if !isApplication(r) { // the grid needs the room
+			p.line("")
+		}
 	}
 	if text := judgement(r); text != "" {
 		p.paragraph("  ", 2, p.style.plain, p.reword(text, promisesAdvice)+".")
@@ -328,8 +341,12 @@ func unavailableRow(name, hit, others string) string {
 
 var unavailableHead = unavailableRow("unavailable (reads / writes)", "affected nodes", "other nodes")
 
-// silence writes for how much of each kind of fault the nodes served no reads, and no writes.
+// silence writes for how much of each kind of fault the nodes served no reads, and no writes. An application has its grid instead.
 func (p *printer) silence(r harness.Results) {
+	if g := spreadOf(r); g != nil {
+		p.grid(g)
+		return
+	}
 	kinds, names := map[string][]harness.FaultResult{}, []string{}
 	for _, f := range struckFaults(r.Faults) {
 		name := clean(faultname.Kind(f.Fault), 30)
@@ -364,6 +381,10 @@ func (p *printer) silence(r harness.Results) {
 
 // outages writes the availability during each fault.
 func (p *printer) outages(in Input) {
+	if g := spreadOf(in.Results); g != nil {
+		p.fullGrid(g)
+		return
+	}
 	const recoveryWidth = 14
 	struck := struckFaults(in.Results.Faults)
 	for i, f := range struck {

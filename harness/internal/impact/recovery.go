@@ -23,10 +23,11 @@ func (c *column) responseRecovery(p period, ignored []string) Recovery {
 		}
 	}
 
+	quiet := recovery.Between(c.run.History.Pairs, p.quiet.from, p.quiet.to)
 	var slowest Recovery
 	for _, node := range slices.Sorted(maps.Keys(byNode)) {
 		after, hasRecovered := c.servedAgain(byNode[node], p.quiet)
-		if !hasRecovered {
+		if !hasRecovered && !quiet.Serves(recovery.Stream{Node: node, F: c.usual.Name}) { // the grid must not contradict the verdict
 			return c.noRecovery(p)
 		}
 		if !slices.Contains(ignored, node) {
@@ -42,7 +43,8 @@ const failureWeight = 4
 // servedAgain finds the end of an outage in the requests of one node. That is the point after which successes most outweigh failures, so
 // that a stray error does not prolong an outage, and a stray success does not end it.
 func (c *column) servedAgain(ops operations, quiet window) (after time.Duration, hasRecovered bool) {
-	first, best, score := 0, 0, 0
+	first := max(slices.IndexFunc(ops, (*history.Pair).Answered), 0)
+	best, score := 0, 0
 	for i, op := range slices.Backward(ops) {
 		if op.Answered() && !outlives(op, quiet) {
 			score++
@@ -54,13 +56,10 @@ func (c *column) servedAgain(ops operations, quiet window) (after time.Duration,
 		}
 	}
 
-	switch {
-	case best < min(2, len(ops)):
-		return 0, false
-	case first == 0 && took(ops[0]) <= c.usual.slow:
-		return 0, true
+	if first > 0 || took(ops[0]) > c.usual.slow {
+		after = ops[first].Return - quiet.from
 	}
-	return ops[first].Return - quiet.from, true
+	return after, best >= min(2, len(ops))
 }
 
 func (c *column) noRecovery(p period) Recovery {

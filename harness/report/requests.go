@@ -1,0 +1,182 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/internal/faultname"
+)
+
+// requestsPicture replaces the [clientsPicture] for an application, most of whose workers are idle. It has a line for each request on each
+// node, below a lane with the faults of each service.
+type requestsPicture struct {
+	End      string // of the time axis, in milliseconds
+	Services []faultLane
+	Names    []placed // of the requests
+	Height   int
+	Paths    []outcomePath
+	Strips   []strip
+	Nodes    string // those of the lines of one request, if there are several
+
+	lines    map[requestLine]int // positions in Strips
+	timeout  time.Duration
+	patience map[string]time.Duration
+	wrong    map[int]bool
+}
+
+type requestLine struct{ request, node string }
+
+type faultLane struct {
+	Name string
+	Bars []faultBar
+}
+
+type faultBar struct{ From, To, Kind, Title string }
+
+type outcomePath struct {
+	Outcome    impact.Outcome // a class of the page
+	Word, Path string
+}
+
+// wrongResponse is the outcome of an operation that a finding proves wrong.
+const wrongResponse impact.Outcome = "wrong"
+
+// drawnOutcomes are those of single operations. A later one hides an earlier one in the same cell.
+var drawnOutcomes = []impact.Outcome{impact.Limited, impact.Served, impact.Slow, impact.Pending, impact.Failed, impact.Hung, wrongResponse}
+
+// requestsPictureOf returns nil unless the run is that of an application.
+func requestsPictureOf(in Input) *requestsPicture {
+	nodes := in.Info.ServingNodes()
+	if !isApplication(in.Results) || len(nodes) == 0 {
+		return nil
+	}
+	p := &requestsPicture{
+		End: num(milliseconds(loadLength(in))), Services: faultLanes(in),
+		lines: map[requestLine]int{}, timeout: in.Info.OpTimeout, patience: impact.Patience(in.History), wrong: in.Results.WrongOps(),
+	}
+	nodes = nodes[:min(len(nodes), maxLeaderLanes)]
+	if len(nodes) > 1 {
+		p.Nodes = nodeList(nodes)
+	}
+
+	height := max(18/len(nodes), 3)
+	requests := in.Results.Spread.Requests
+	for _, request := range requests[:min(len(requests), maxGridRequests)] {
+		name := clean(request.Name, longestGridName)
+		p.Names = append(p.Names, placed{fmt.Sprint(p.Height + 2), name})
+		for _, node := range nodes {
+			p.lines[requestLine{request.Name, node}] = len(p.Strips)
+			p.Strips = append(p.Strips, strip{Client: len(p.Strips), Y: p.Height, H: height, Node: clean(node, 20), Request: name})
+			p.Height += height + 1
+		}
+		p.Height += nodeGap
+	}
+	p.draw(in.History, loadLength(in))
+	return p
+}
+
+// lineOf returns the position of an operation's line, or -1.
+func (p *requestsPicture) lineOf(op *history.Pair) int {
+	if line, isDrawn := p.lines[requestLine{op.F, op.Node}]; isDrawn {
+		return line
+	}
+	return -1
+}
+
+func (p *requestsPicture) outcomeOf(op *history.Pair) impact.Outcome {
+	switch {
+	case p.wrong[op.Index]:
+		return wrongResponse
+	case op.Answered() && op.Return-op.Call > p.patience[op.F]:
+		return impact.Slow
+	}
+	return impact.OutcomeOf(op, p.timeout)
+}
+
+// draw sets the Paths. An operation colours its line from its invocation to that of the next one.
+func (p *requestsPicture) draw(h history.History, end time.Duration) {
+	ranks := make([][clientCells]int, len(p.Strips)) // positions in drawnOutcomes, counted from 1
+	next := slices.Repeat([]int{clientCells}, len(p.Strips))
+	seen := make([]bool, len(drawnOutcomes))
+	for i := range slices.Backward(h.Pairs) {
+		op := &h.Pairs[i]
+		line := p.lineOf(op)
+		if line < 0 || op.Final || op.Call < 0 || op.Call >= end {
+			continue
+		}
+		rank := slices.Index(drawnOutcomes, p.outcomeOf(op))
+		seen[rank] = true
+		first := min(int(float64(op.Call)/float64(end)*clientCells), clientCells-1)
+		for x := first; x < max(next[line], first+1); x++ {
+			ranks[line][x] = max(ranks[line][x], rank+1)
+		}
+		next[line] = first
+	}
+
+	paths := make([]strings.Builder, len(drawnOutcomes))
+	for line, s := range p.Strips {
+		drawRuns(paths, clientCells, s.Y, s.H, func(x int) int { return ranks[line][x] - 1 })
+	}
+	for rank, outcome := range drawnOutcomes {
+		word := outcomeLooks[outcome].word
+		switch outcome {
+		case wrongResponse:
+			word = "wrong data or lost write"
+		case impact.Slow:
+			word = "served late"
+		}
+		if seen[rank] {
+			p.Paths = append(p.Paths, outcomePath{outcome, word, paths[rank].String()})
+		}
+	}
+}
+
+// faultLanes returns a lane for each service of the grid. A fault that never occurred alone is in the lanes of the nodes that it hit.
+func faultLanes(in Input) (lanes []faultLane) {
+	rows := in.Results.Spread.Rows
+	var services []string
+	owners := map[int]string{} // by the ID of the fault
+	for _, row := range rows {
+		for _, service := range row.Services {
+			if !slices.Contains(services, service) {
+				services = append(services, service)
+			}
+		}
+		for _, id := range row.Faults {
+			if len(row.Services) == 1 {
+				owners[id] = row.Services[0]
+			}
+		}
+	}
+
+	faults := struckFaults(in.Results.Faults)
+	end := milliseconds(loadLength(in))
+	for _, service := range services[:min(len(services), maxLeaderLanes)] {
+		lane := faultLane{Name: clean(service, longestGridName)}
+		isMember := func(node string) bool { return in.Info.Roles.Of(node).Name == service }
+		for _, f := range faults[:min(len(faults), maxFaultRows)] {
+			if owners[f.ID] == service || owners[f.ID] == "" && slices.ContainsFunc(f.Nodes, isMember) {
+				title := fmt.Sprintf("%s from %s to %s", faultSentence(f), timeAt(f.StartMS), timeAt(healed(f, end)))
+				lane.Bars = append(lane.Bars, faultBar{num(f.StartMS), num(healed(f, end)), clean(faultname.Kind(f.Fault), 20), title})
+			}
+		}
+		lanes = append(lanes, lane)
+	}
+	return lanes
+}
+
+// nameWidth returns the room, in characters, for the names beside the picture. Longer names are cut.
+func (p *requestsPicture) nameWidth() int {
+	width := shortName
+	for _, name := range p.Names {
+		width = max(width, cells(name.Text))
+	}
+	for _, lane := range p.Services {
+		width = max(width, cells(lane.Name))
+	}
+	return min(width, 22)
+}
