@@ -103,7 +103,7 @@ func TestFindsTheNeededFaults(t *testing.T) {
 		"the last one":      {ifFaults(1, 3), []why.Need{notNeeded, notNeeded, notNeeded, needed}, 4 * time.Second},
 		"an early one":      {ifFaults(1, 1), []why.Need{notNeeded, needed, notNeeded, notNeeded}, 2 * time.Second},
 		"two together":      {ifFaults(1, 0, 2), []why.Need{needed, notNeeded, needed, notNeeded}, 3 * time.Second},
-		"either one of two": {either, []why.Need{needed, notNeeded, notNeeded, notNeeded}, time.Second},
+		"either one of two": {either, []why.Need{why.OneCause, notNeeded, notNeeded, notNeeded}, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := model{faults: 4, chance: c.chance}.explain(t)
@@ -254,6 +254,29 @@ func TestShortensALoadWhoseViolationShowsInTheFinalReads(t *testing.T) {
 	}
 	if len(a.Faults) != 8 {
 		t.Errorf("%d of 8 faults are listed", len(a.Faults))
+	}
+}
+
+// The shortened load lacks the later fault, so its experiments alone would call the earlier one needed.
+func TestAFaultIsNotNeededIfTheWholeScheduleFailsWithoutIt(t *testing.T) {
+	a := model{faults: 8, chance: func(o replay.Order) float64 {
+		causes := func(id int) bool { return !o.Omit.Has(id) && o.EndAt > time.Duration(id+1)*time.Second }
+		if o.FinalReads && (causes(1) || causes(6)) {
+			return 1
+		}
+		return 0
+	}}.analysis(2)
+	a.Violation.At = 12 * time.Second
+	if err := a.run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	want := why.Conclusion{
+		Time: "2.000 s", Text: "partition:one on n1: one of several causes", Need: why.OneCause,
+		Evidence: "10 of 10 futures fail with it, and 0 of 10 without it; with the later faults, 1 of 1 fail without it",
+	}
+	if diff := cmp.Diff(want, a.FaultConclusions()[0]); diff != "" {
+		t.Error(diff)
 	}
 }
 

@@ -33,7 +33,7 @@ func (a *analysis) tryWithoutFaults(ctx context.Context, n int) error {
 }
 
 // findNeededFaults omits one fault after another, beginning with the last. A fault that is not needed stays omitted, so that of two faults
-// that each suffice, the earlier one is found to be needed.
+// that each suffice, the earlier one is found to be a cause.
 func (a *analysis) findNeededFaults(ctx context.Context) error {
 	omit := a.omittedFrom(a.end())
 	tooRare := false
@@ -54,6 +54,9 @@ func (a *analysis) findNeededFaults(ctx context.Context) error {
 		default:
 			f.Evidence, err = a.testFault(ctx, with, without, tooRare)
 		}
+		if err == nil && f.Need == why.Needed {
+			err = a.confirmNeed(ctx, &f, without)
+		}
 		if err != nil {
 			return err
 		}
@@ -66,6 +69,26 @@ func (a *analysis) findNeededFaults(ctx context.Context) error {
 		a.Faults = slices.Insert(a.Faults, 0, f)
 	}
 	return a.settleNoFault(ctx)
+}
+
+// confirmNeed omits only one fault from all that preceded the violation. The experiment that has shown the fault to be a cause may have
+// lacked later ones, which can cause the same violation.
+func (a *analysis) confirmNeed(ctx context.Context, f *why.Fault, tested experiment) (err error) {
+	others := experiment{from: f.Began, omit: a.withoutSkipped(a.omittedFrom(a.Violation.At+1), f.Began).With(f.ID), ownFirst: true}
+	if others.omit == tested.omit {
+		return nil
+	}
+	if a.Horizon.FinalReads { // the load may have been cut before those faults
+		others.horizon = wholeRun(a.recorded)
+	}
+
+	for n := 1; n <= max(MinFutures, a.Futures/2) && f.WithOthers.Hits == 0 && err == nil; n += 2 {
+		f.WithOthers, err = a.lab.sample(ctx, n, others)
+	}
+	if f.WithOthers.Hits > 0 {
+		f.Need = why.OneCause
+	}
+	return err
 }
 
 // withoutSkipped adds to omit the faults that were skipped from some time on. An earlier fault may have caused them to be skipped, and
@@ -98,7 +121,7 @@ func (a *analysis) testFault(ctx context.Context, with, without experiment, tooR
 // that needs none, which the first small sample would have missed.
 func (a *analysis) settleNoFault(ctx context.Context) error {
 	futures := a.Futures
-	if slices.ContainsFunc(a.Faults, func(f why.Fault) bool { return f.Need == why.Needed }) {
+	if slices.ContainsFunc(a.Faults, func(f why.Fault) bool { return f.Need == why.Needed || f.Need == why.OneCause }) {
 		futures = 0 // this only counts the futures that other stages have run
 	}
 	if err := a.tryWithoutFaults(ctx, futures); err != nil {

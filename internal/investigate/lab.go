@@ -17,6 +17,8 @@ import (
 type experiment struct {
 	from time.Duration // when its futures begin
 	omit replay.Faults
+	// horizon, unless it is the zero value, replaces that of the lab.
+	horizon why.Horizon
 
 	// withhold is withheld from the time at which the futures begin, starting with the message number withholdFrom.
 	withhold     replay.Stream
@@ -62,9 +64,10 @@ func (l *lab) order(e experiment, index int) replay.Order {
 	if !e.ownFirst {
 		index++
 	}
+	horizon := cmp.Or(e.horizon, l.horizon)
 	return replay.Order{
 		Future: uint64(index), ForkAt: e.from, Omit: e.omit, Withhold: e.withhold, WithholdAt: e.from,
-		WithholdFrom: e.withholdFrom, EndAt: l.horizon.LoadEnd, FinalReads: l.horizon.FinalReads,
+		WithholdFrom: e.withholdFrom, EndAt: horizon.LoadEnd, FinalReads: horizon.FinalReads,
 	}
 }
 

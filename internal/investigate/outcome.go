@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/invariant"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/why"
 )
@@ -30,6 +31,11 @@ func outcomeOf(res harness.Results, v why.Violation, finalReads bool) outcome {
 		return outcome{other: found[0].Name}
 	}
 
+	for _, check := range res.Invariants {
+		if invariant.FindingName(check.Name) == v.Finding.Name && check.Verdict == harness.Unknown {
+			return outcome{noVerdict: true}
+		}
+	}
 	undecided := func(c harness.Check) bool {
 		return len(c.Undecided) > 0 || finalReads && c.Verdict == harness.Unknown && c.Name == v.Finding.Check
 	}

@@ -45,6 +45,10 @@ func (e *Explanation) FaultConclusions() []Conclusion {
 		switch {
 		case f.Need == Unclear && unlisted > 0:
 			unlisted--
+		case f.Need == OneCause:
+			c := f.conclusion(f.Began, f.Name)
+			c.Evidence += "; with the later faults, " + fraction(f.WithOthers) + " fail without it"
+			all = append(all, c)
 		case f.Need != NotNeeded:
 			all = append(all, f.conclusion(f.Began, f.Name))
 		}

@@ -99,6 +99,8 @@ type Need string
 const (
 	// Needed means that no replay without it failed, and that significantly more failed with it.
 	Needed Need = "needed"
+	// OneCause means that a fault is needed once the later faults are omitted, but that a replay with those failed without it.
+	OneCause Need = "one of several causes"
 	// NotNeeded means that a replay without it failed.
 	NotNeeded Need = "not needed"
 	// Unclear means that no replay without it failed, but that too few failed with it to exclude chance.
@@ -120,6 +122,8 @@ type Fault struct {
 	Name  string        `json:"name"` // with the affected nodes, as in "partition:leader on n1"
 	Began time.Duration `json:"began_ns"`
 	Evidence
+	// WithOthers counts the replays that lacked only this fault, if those of the Evidence lacked later faults too.
+	WithOthers stats.Rate `json:"with_others,omitzero"`
 }
 
 // Messages is the result of withholding messages.
