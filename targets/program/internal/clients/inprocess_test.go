@@ -45,6 +45,11 @@ func (h *inProcess) MakeNode(_ context.Context, node string) (nodes.Place, error
 }
 
 func (h *inProcess) Dial(ctx context.Context, address string) (net.Conn, error) {
+	for _, l := range h.listeners {
+		if inMemory, is := l.(memoryListener); is && l.Addr().String() == address {
+			return inMemory.DialContext(ctx)
+		}
+	}
 	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
 

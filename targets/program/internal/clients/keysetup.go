@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
@@ -125,5 +126,6 @@ func (r *requester) checkOwnObject(call template.Call) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: the template for %s uses neither {key} nor a value from the setup of its key", harness.ErrMalformed, call.F)
+	return advice.Error{Err: harness.ErrMalformed}.
+		Try("use {key} in the template for " + call.F + ", or a {formed:PATH} that the setup of each key returns")
 }

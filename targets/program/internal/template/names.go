@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 )
 
@@ -46,7 +45,11 @@ func (d definition) isCertain(setsUpKeys bool) bool {
 
 // completes reports whether a definition names an operation of a datatype that other calls describe.
 func (d definition) completes(others []definition) bool {
+	hasRead := slices.ContainsFunc(others, func(other definition) bool { return other.name == "read" })
 	for _, other := range others {
+		if other.name == "append" && hasRead { // it is a list's, which has no other operations
+			continue
+		}
 		if other.name == "read" && len(others) > 1 { // it fits most datatypes, so the remaining calls decide
 			continue
 		}
@@ -66,6 +69,12 @@ func (d definition) checkName(others []definition) error {
 	}
 	if meant := d.meantOperation(others); meant != "" {
 		return advice.Refuse("unknown operation %q in the calls (did you mean %q?)", d.name, meant).Try("rename it to " + meant + orRename)
+	}
+
+	datatype, _, isQualified := strings.Cut(d.name, ".")
+	known := namesOf(filter(operations, func(op Operation) bool { return op.Datatype == datatype }))
+	if isQualified && len(known) > 0 && datatypePlaceholder.MatchString(d.source) {
+		return advice.Refuse("unknown operation %q in the calls", d.name).Try("use " + or(known) + orRename)
 	}
 	return nil
 }
@@ -91,10 +100,6 @@ func (d definition) meantOperation(others []definition) string {
 		if fits && !isDefined || sortedLetters(name) == sortedLetters(op.F) {
 			return op.F
 		}
-	}
-
-	if datatype, _, isQualified := strings.Cut(name, "."); isQualified && datatypePlaceholder.MatchString(d.source) {
-		return harness.Nearest(name, namesOf(filter(operations, func(op Operation) bool { return op.Datatype == datatype })))
 	}
 	return ""
 }

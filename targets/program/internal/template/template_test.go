@@ -199,7 +199,7 @@ func TestHeaders(t *testing.T) {
 	}
 
 	for line, want := range map[string]string{
-		"Accept": "NAME: VALUE", "A b: c": "NAME: VALUE", "X-Key: {key}": "use {env:NAME}", "X: {env:CAPSIZE_TEST_LINES}": "line break",
+		"Accept": "NAME: VALUE", "A b: c": "NAME: VALUE", "X-Key: {old}": "use {key}, {value} or {env:NAME}", "X: {env:CAPSIZE_TEST_LINES}": "line break",
 	} {
 		_, err := ParseHeaders([]string{line})
 		wantRefusal(t, line, err, want)
