@@ -37,8 +37,9 @@ func (t *invariantTrend) observe(failure *InvariantFailure, err error) {
 		t.isDecided = t.failure == nil || t.hasCleared
 		t.hasCleared = t.hasCleared || t.failure != nil
 	default:
-		hasShrunk := t.observeSize(failure.RowCount + failure.OutputLines)
-		if t.failure == nil || t.observeSum(failure) || hasShrunk || failure.replaces(t.failure) {
+		hasShrunk := t.observeSize(failure.RowCount + strings.Count(failure.Output, "\n"))
+		isWhole := len(failure.Rows) == failure.RowCount // otherwise, another order of the same rows would look like progress
+		if t.failure == nil || hasShrunk || isWhole && (t.observeSum(failure) || failure.replaces(t.failure)) {
 			t.progressAt = time.Now()
 		}
 		t.isDecided = time.Since(t.progressAt) >= redeliveryTime

@@ -125,8 +125,11 @@ func (r *run) recordInvariant(result *InvariantResult, t invariantTrend, loadEnd
 		result.Reason = "could not run: " + r.describe(t.err)
 		return
 	}
-	result.Failure = t.failure
-	if t.failure != nil && t.isDecided {
+	if t.failure == nil {
+		return
+	}
+	result.Failure = r.excerptOf(*t.failure)
+	if t.isDecided {
 		result.Verdict = Invalid
 	}
 }
@@ -148,18 +151,15 @@ func (r *run) evaluate(ctx context.Context, rule Invariant) (*InvariantFailure, 
 	ctx, cancel := context.WithTimeout(ctx, invariantTimeout)
 	defer cancel()
 	failure, err := contain.Call(ctx, callGrace, func(ctx context.Context) (*InvariantFailure, error) { return rule.Evaluate(ctx, r.cluster) })
-	switch {
-	case ctx.Err() != nil:
+	if ctx.Err() != nil {
 		return nil, errors.New("it did not finish within " + HowLong(invariantTimeout))
-	case err != nil || failure == nil:
-		return nil, err
 	}
-	return r.excerptOf(*failure), nil
+	return failure, err
 }
 
 // excerptOf limits the size of a failure. It redacts first, because a secret cannot be recognized once it has been cut.
 func (r *run) excerptOf(f InvariantFailure) *InvariantFailure {
-	const maxColumns, maxLines = 30, 40
+	const maxRows, maxColumns, maxLines = 20, 30, 40
 	shorten := func(cells []string) (short []string) {
 		for _, cell := range cells[:min(len(cells), maxColumns)] {
 			short = append(short, oneLine(r.secrets.Redact(cell)))
@@ -168,7 +168,7 @@ func (r *run) excerptOf(f InvariantFailure) *InvariantFailure {
 	}
 
 	f.Columns = shorten(f.Columns)
-	f.Rows = slices.Clone(f.Rows[:min(len(f.Rows), invariant.MaxRows)])
+	f.Rows = slices.Clone(f.Rows[:min(len(f.Rows), maxRows)])
 	for i, row := range f.Rows {
 		f.Rows[i] = shorten(row)
 	}

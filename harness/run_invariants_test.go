@@ -68,6 +68,13 @@ func TestAnInvariantIsDecidedWhenTheWorkHasSettled(t *testing.T) {
 	aging := func(s int) *InvariantFailure {
 		return &InvariantFailure{RowCount: 1, Rows: [][]string{{"7", fmt.Sprint(s)}}}
 	}
+	reordered := func(kept int) timedRule {
+		return failsDuring(0, always, func(s int) *InvariantFailure {
+			f := rowsBetween(0, 50)
+			f.Rows = slices.Concat(f.Rows[s%50:], f.Rows[:s%50])[:kept]
+			return f
+		})
+	}
 	lateTable := func(s int) (*InvariantFailure, error) {
 		if s < 5 {
 			return nil, errors.New("no table")
@@ -92,6 +99,8 @@ func TestAnInvariantIsDecidedWhenTheWorkHasSettled(t *testing.T) {
 		"a remainder":            {failsDuring(0, always, func(s int) *InvariantFailure { return rowsBetween(min(s, 47), 50) }), Invalid, 180, "3 rows"},
 		"growing":                {failsDuring(0, always, func(s int) *InvariantFailure { return rowsBetween(0, s+1) }), Invalid, 130, ""},
 		"wavering":               {failsDuring(0, always, func(s int) *InvariantFailure { return rowsBetween(0, 3+s%2) }), Invalid, 150, ""},
+		"in any order":           {reordered(50), Invalid, 130, ""},
+		"a part in any order":    {reordered(10), Invalid, 130, ""},
 		"a row with its age":     {failsDuring(0, always, aging), Invalid, 130, ""},
 		"a table of the load":    {lateTable, Valid, 30, ""},
 		"an error":               {func(int) (*InvariantFailure, error) { return nil, errors.New("no table") }, Unknown, 30, "could not run: no table"},

@@ -27,9 +27,6 @@ func IsQuery(text string) bool { return slices.Contains(QueryWords, strings.ToUp
 // FindingName returns the name of the finding of a failed check, which is also its identity in nightly runs.
 func FindingName(check string) string { return `failed check "` + check + `"` }
 
-// MaxRows is how many rows of a query a run keeps.
-const MaxRows = 20
-
 // Mistake is the error of a check that no load can make runnable, such as a syntax error.
 type Mistake struct{ Err error }
 

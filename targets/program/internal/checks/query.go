@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/invariant"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/detect"
@@ -154,12 +153,15 @@ func (db database) search(ctx context.Context, text string) (*harness.InvariantF
 	return failure, outcome
 }
 
+// maxRows is how many rows the harness gets to compare with the previous result. Further ones are only counted.
+const maxRows = 1000
+
 func (db database) selectRows(ctx context.Context, text string) (*harness.InvariantFailure, error) {
 	var failure harness.InvariantFailure
 	err := db.use(ctx, func(s product.Session) (err error) {
 		failure.Columns, err = s.Select(ctx, text, func(row []string) {
 			failure.RowCount++
-			if failure.RowCount <= invariant.MaxRows {
+			if failure.RowCount <= maxRows {
 				failure.Rows = append(failure.Rows, row)
 			}
 		})
