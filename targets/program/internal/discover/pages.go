@@ -48,7 +48,7 @@ func (s *Search) FindPages(ctx context.Context, nodes []Node, declared []string)
 
 	var tried, reached []string
 	guessed := 0
-	for _, path := range slices.Concat([]string{"/"}, declared, healthPaths) {
+	for _, path := range slices.Concat([]string{"/"}, declared, guessesBelow(s.visit(ctx, nodes[:1], "/"))) {
 		isGuess := path != "/" && !slices.Contains(declared, path)
 		if slices.Contains(tried, path) || isGuess && guessed == maxGuessedPages {
 			continue
@@ -72,6 +72,17 @@ func (s *Search) FindPages(ctx context.Context, nodes []Node, declared []string)
 		}
 	}
 	return found
+}
+
+// guessesBelow returns the healthPaths, also in the directory to which the home page redirects, such as /v1/.
+func guessesBelow(home page) []string {
+	paths := slices.Clone(healthPaths)
+	if dir, isDir := strings.CutSuffix(home.path, "/"); isDir && home.err == nil && !strings.Contains(dir, "?") {
+		for _, path := range healthPaths {
+			paths = append(paths, dir+path)
+		}
+	}
+	return paths
 }
 
 // add names a call without the words of its path, any of which may be an operation of a datatype.

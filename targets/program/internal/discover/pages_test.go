@@ -31,7 +31,7 @@ func TestFindsThePagesThatSucceed(t *testing.T) {
 		"a single page":   {routes: routes{"/": html, "/api/health": ok}, want: "home=GET /, health=GET /api/health"},
 		"a login form":    {routes: routes{"/": redirect("/login"), "/login": html}, declared: "/private", want: "home=GET /"},
 		"a private check": {routes: routes{"/private": redirect("/login"), "/login": html}, declared: "/private"},
-		"its own address": {routes: routes{"/{$}": redirect("http://n1/v1/"), "/v1/": ok}, want: "home=GET /"},
+		"its own address": {routes: routes{"/{$}": redirect("http://n1/v1/"), "/v1/{$}": ok, "/v1/up": ok}, want: "home=GET /, health=GET /v1/up"},
 		"a final slash":   {routes: routes{"/health/{$}": ok}, want: "health=GET /health"},
 		"another site":    {routes: routes{"/{$}": redirect("http://sso.invalid/in"), "/in": ok}},
 		"a loop":          {routes: routes{"/{$}": redirect("/")}},
