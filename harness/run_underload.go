@@ -96,12 +96,13 @@ var errNotRecovered = errors.New("the application has not recovered")
 func (m *loadMonitor) awaitRest(ctx context.Context) error {
 	healed := m.lastHeal()
 	timeout := m.run.info.UnderLoad.Timeout
-	readiness, cancel := context.WithTimeout(ctx, max(timeout, minRestTimeout))
+	readiness, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	notReady := awaitReady(readiness, m.run.cluster)
+	if notReady == nil { // even if no request notices that a service is back, its users need the time to reconnect
+		Wait(ctx, max(pacing.Rest(AboutOf(m.run.test.Target).Failover), pacing.Baseline-m.now()))
+	}
 
-	// No request may notice that a service is back, but its users still need the time to reconnect.
-	Wait(ctx, max(pacing.Rest(AboutOf(m.run.test.Target).Failover), pacing.Baseline-m.now()))
 	switch a := m.awaitHealth(ctx, healed, timeout); {
 	case ctx.Err() != nil:
 		return ctx.Err()

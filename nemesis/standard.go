@@ -227,7 +227,7 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 				fault = s.afterOthers(fault)
 			}
 			_, needsSpecialDisk := fault.(unplug) // not every host can mount one
-			if step.jitter > 0 {
+			if step.jitter > 0 && rng != nil {
 				step.limit += time.Duration(rng.Int64N(int64(step.jitter)))
 			}
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)

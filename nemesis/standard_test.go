@@ -74,3 +74,27 @@ func TestTheStandardFaultsFillATimeLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStandardFaultsVisitEveryServiceOfAnApplication(t *testing.T) {
+	api := harness.Role{Name: "api", Nodes: []string{"api"}, ServesClients: true}
+	workers := harness.Role{Name: "worker", Nodes: []string{"worker1", "worker2"}}
+	pair := []string{"db1", "db2"}
+	for want, roles := range map[string]harness.Roles{
+		"pause:db/12s pause:api/12s kill:api/3s " + strings.Repeat("pause:worker/12s ", 5) + "kill:worker/3s " +
+			"kill:db/3s kill:db/12s kill:db/1s unplug:db/12s partition:db/12s": {api, workers, {Name: "db", Nodes: []string{"db"}}},
+		"pause:db.L/18s pause:api/12s kill:api/3s kill:db.L/3s kill:db.L/18s kill:db.L/1s unplug:db.L/12s partition:db.L/18s": {
+			api, {Name: "db", Nodes: pair, HasLeader: true},
+		},
+		"pause:db/18s pause:db/18s pause:api/12s kill:api/3s kill:db/3s kill:db/18s kill:db/18s kill:db/1s unplug:db/12s " +
+			"partition:db/18s partition:db/18s": {api, {Name: "db", Nodes: pair}},
+	} {
+		standard := standardFor(harness.About{Roles: roles, Application: &harness.Application{Dependencies: []string{"db"}}}, 0)
+		var steps []string
+		for _, s := range standard.Plan(nil, standard.TimeLimit()) {
+			steps = append(steps, strings.ReplaceAll(s.Fault.Name(), nemesis.LeaderOrOne, "L")+"/"+s.For.String())
+		}
+		if got := strings.Join(steps, " "); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}

@@ -1,0 +1,266 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
+// modelApplication is an application of two replicas and a database, whose responses a function decides.
+type modelApplication struct {
+	roleTarget
+	respond func(context.Context, modelRequest) error
+	applies func(at time.Duration) bool // whether the worker runs; nil means always
+
+	mu      sync.Mutex
+	started time.Time
+	queued  []Call
+	applied map[string][]int64
+}
+
+type modelRequest struct {
+	Call
+	node string
+	at   time.Duration
+}
+
+func (m *modelApplication) About() About {
+	return About{Roles: shopRoles, Application: &Application{Dependencies: []string{"db"}}}
+}
+
+func (m *modelApplication) Start(ctx context.Context, env Env) (Cluster, error) {
+	m.started = time.Now()
+	m.applied = map[string][]int64{}
+	return m.roleTarget.Start(ctx, env)
+}
+
+func (m *modelApplication) invoke(ctx context.Context, client Client, call Call) (Result, error) {
+	node := client.(fakeClient).node
+	if _, err := (fakeClient{&fakeNode{node.cluster, "db"}}).call(ctx); err != nil {
+		return Result{}, err
+	}
+	at := time.Since(m.started)
+	if err := m.respond(ctx, modelRequest{call, node.name, at}); err != nil {
+		return Result{}, err
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if call.F == "add" {
+		m.queued = append(m.queued, call)
+		return Result{}, nil
+	}
+	if m.applies == nil || m.applies(at) {
+		for _, write := range m.queued {
+			m.applied[write.Key] = append(m.applied[write.Key], write.Value.(int64))
+		}
+		m.queued = nil
+	}
+	return Result{Value: append([]int64{}, m.applied[call.Key]...)}, nil
+}
+
+type modelCalls struct{ count int64 }
+
+func (g *modelCalls) Next(ask Ask) (Call, bool) {
+	g.count++
+	key := fmt.Sprint("k", g.count/20)
+	if ask.Rand.IntN(2) == 0 {
+		return Call{F: "read", Key: key}, true
+	}
+	return Call{F: "add", Key: key, Value: g.count}, true
+}
+
+// modelHeal is a time during the first fault of a [modelTest], shortly before its heal.
+const modelHeal = 15 * sec
+
+func modelTest(t *testing.T, m *modelApplication) Test {
+	m.roleTarget = roleTarget{t: t, roles: shopRoles}
+	workload := fakeWorkload(alwaysValid)
+	workload.Datatype = "set"
+	workload.Kinds = []string{"add", "read"}
+	workload.New = func(Load) (Generator, Generator) { return &modelCalls{}, nil }
+	workload.Invoke = m.invoke
+	outage := Strike{For: 12 * sec, Fault: fakeFault{node: "db"}, Paced: true}
+	return Test{
+		Target: m, Workload: workload, Rate: 20, Concurrency: 120, TimeLimit: 10 * time.Minute, Seed: 1, Out: t.TempDir(),
+		Nemesis: []Nemesis{script{outage, outage}},
+	}
+}
+
+var errModelDown = errors.New("503 Service Unavailable")
+
+func failsIf(err error, applies func(modelRequest) bool) func(context.Context, modelRequest) error {
+	return func(_ context.Context, r modelRequest) error {
+		if applies(r) {
+			return err
+		}
+		return nil
+	}
+}
+
+func respondsAlways(context.Context, modelRequest) error { return nil }
+
+// queueAfterFault serves one request at a time, with a backlog from the first fault. cost says how long a request takes.
+func queueAfterFault(cost func(backlog time.Duration) time.Duration) func(context.Context, modelRequest) error {
+	var mu sync.Mutex
+	free := modelHeal + 15*sec
+	return func(ctx context.Context, r modelRequest) error {
+		if r.at < modelHeal {
+			return nil
+		}
+		mu.Lock()
+		backlog := max(free-r.at, 0)
+		free = r.at + backlog + cost(backlog)
+		mu.Unlock()
+		Wait(ctx, backlog)
+		return ctx.Err()
+	}
+}
+
+func TestRecoveryUnderLoad(t *testing.T) {
+	isLate := func(r modelRequest) bool { return r.at > modelHeal }
+	retriesWhenSlow := func(backlog time.Duration) time.Duration {
+		if backlog > sec {
+			return 80 * time.Millisecond
+		}
+		return 20 * time.Millisecond
+	}
+	takes := func(d time.Duration) func(time.Duration) time.Duration {
+		return func(time.Duration) time.Duration { return d }
+	}
+
+	for name, c := range map[string]struct {
+		respond func(context.Context, modelRequest) error
+		applies func(time.Duration) bool
+		verdict Validity
+		finding string
+		says    string
+	}{
+		"healthy":               {respond: respondsAlways, verdict: Valid},
+		"a backlog that drains": {respond: queueAfterFault(takes(30 * time.Millisecond)), verdict: Valid},
+		"a slow reconnect": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.at < 70*sec }), verdict: Valid,
+		},
+		"occasional errors": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return r.at.Microseconds()%19 == 0 }), verdict: Valid,
+		},
+		"a rate limit": {
+			respond: failsIf(ErrRateLimited, func(r modelRequest) bool { return isLate(r) && r.F == "add" && r.at.Microseconds()%47 > 0 }),
+			verdict: Valid, says: "a rate limit rejected",
+		},
+		"stays down": {respond: failsIf(errModelDown, isLate), verdict: Invalid, finding: noRecovery, says: "503"},
+		"one request on one node stays down": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.node == "app2" && r.F == "read" }),
+			verdict: Invalid, finding: noRecovery, says: "read requests to app2",
+		},
+		"a retry storm":         {respond: queueAfterFault(retriesWhenSlow), verdict: Invalid, finding: noRecoveryUnderLoad},
+		"too slow for the rate": {respond: queueAfterFault(takes(80 * time.Millisecond)), verdict: Unknown, says: "without a fault either"},
+		"work that stays pending": {
+			respond: failsIf(ErrPending, func(r modelRequest) bool { return isLate(r) && r.F == "add" }), verdict: Invalid, finding: stalledWork,
+		},
+		"writes that stay invisible": {
+			respond: respondsAlways, applies: func(at time.Duration) bool { return at < modelHeal }, verdict: Invalid, finding: stalledWork,
+		},
+		"a request that never works": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return r.F == "add" }), verdict: Unknown, says: "even without a fault",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			res, err := inBubble(t, modelTest(t, &modelApplication{respond: c.respond, applies: c.applies}))
+			if text := res.Reason + strings.Join(res.Notes, "\n"); err != nil || res.Verdict != c.verdict || !strings.Contains(text, c.says) {
+				t.Fatalf("%s: %s, notes %q, error %v", res.Verdict, res.Reason, res.Notes, err)
+			}
+			if res.NotMade > 0 {
+				t.Errorf("%d requests did not arrive", res.NotMade)
+			}
+			if second := res.Recorded.History.Strikes[1]; second.Struck() != (c.verdict == Valid) {
+				t.Errorf("the second fault is %s", second.State)
+			}
+			if c.finding == "" {
+				return
+			}
+			if f := res.Findings[0]; len(res.Findings) != 1 || f.Name != c.finding || !slices.Equal(f.Faults, []int{0}) || len(f.Ops) == 0 {
+				t.Errorf("findings: %+v", res.Findings)
+			}
+		})
+	}
+}
+
+func TestAScheduleKeepsItsTimesInAnApplication(t *testing.T) {
+	for name, c := range map[string]struct {
+		cured, second time.Duration
+		want          Validity
+	}{
+		"a later fault cures a long stall":    {cured: 90 * sec, second: 90 * sec, want: Invalid},
+		"the next fault leaves too little":    {cured: 30 * sec, second: 30 * sec, want: Valid},
+		"the stall outlasts the time limit":   {cured: never, second: 30 * sec, want: Invalid},
+		"the recovery follows the time limit": {cured: 60 * sec, second: 30 * sec, want: Valid},
+	} {
+		applies := func(at time.Duration) bool { return at < modelHeal || at > c.cured }
+		test := modelTest(t, &modelApplication{respond: respondsAlways, applies: applies})
+		fault := fakeFault{node: "db"}
+		test.Nemesis = []Nemesis{script{{At: 5 * sec, For: 12 * sec, Fault: fault}, {At: c.second, For: sec, Fault: fault}}}
+		test.TimeLimit = c.second + 5*sec
+
+		res, err := inBubble(t, test)
+		if err != nil || res.Verdict != c.want {
+			t.Fatalf("%s: %s: %s, error %v", name, res.Verdict, res.Reason, err)
+		}
+		if began, end := res.Recorded.History.Strikes[1].Began, res.Recorded.Info.LoadEnd; began != c.second || end != test.TimeLimit {
+			t.Errorf("%s: the second fault began at %s, and the load ended at %s", name, began, end)
+		}
+	}
+}
+
+func TestAHealthyApplicationHasFewConnections(t *testing.T) {
+	test := modelTest(t, &modelApplication{respond: respondsAlways})
+	test.Nemesis = nil
+	test.TimeLimit = 10 * sec
+	res, err := inBubble(t, test)
+	if err != nil {
+		t.Fatal(err)
+	}
+	processes := map[int]bool{}
+	for _, p := range res.Recorded.History.Pairs {
+		processes[p.Process] = true
+	}
+	if len(processes) != 2 || res.Ops.OK < 199 || res.Ops.OK > 200 {
+		t.Errorf("%d clients made %d requests", len(processes), res.Ops.OK)
+	}
+}
+
+func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
+	for name, c := range map[string]struct {
+		change  func(*Recorded)
+		isCrash bool
+	}{
+		"while its dependency is down": {func(*Recorded) {}, false},
+		"while its dependency starts":  {func(r *Recorded) { r.Events[0].At = 23 * sec }, false},
+		"before the fault":             {func(r *Recorded) { r.Events[0].At = 5 * sec }, true},
+		"long after the fault":         {func(r *Recorded) { r.Events[0].At = 100 * sec }, true},
+		"without a policy":             {func(r *Recorded) { r.Events[0].WillRestart = false }, true},
+		"during a replica's fault":     {func(r *Recorded) { r.History.Strikes[0].Nodes = []string{"app2"} }, true},
+		"of the dependency itself":     {func(r *Recorded) { r.Events[0].Node = "db" }, true},
+		"if stays-up is required":      {func(r *Recorded) { r.Info.Require.Guarantees = []Guarantee{StaysUp} }, true},
+		"in a datastore":               {func(r *Recorded) { r.Info.Application = nil }, true},
+	} {
+		rec := Recorded{Events: []Event{{At: 12 * sec, Kind: NodeCrashed, Node: "app1", Text: "exit status 1", WillRestart: true}}}
+		rec.Info = RunInfo{Nodes: shopRoles.Nodes(), Roles: shopRoles, Application: &Application{Dependencies: []string{"db"}}}
+		rec.Info.UnderLoad.Timeout = time.Minute
+		rec.History.Strikes = []history.Strike{{Fault: "kill:db", State: history.Healed, Nodes: []string{"db"}, Began: 10 * sec, End: 20 * sec}}
+		c.change(&rec)
+
+		var res Results
+		res.judgeApplication(rec)
+		if found := crashes(rec); (len(found) == 1) != c.isCrash || len(found)+len(res.Notes) != 1 {
+			t.Errorf("an exit %s: findings %+v, notes %q", name, found, res.Notes)
+		}
+	}
+}
