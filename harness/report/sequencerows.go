@@ -70,7 +70,7 @@ func (b *sequenceBuilder) addFaults() {
 	d := b.e.Diagram
 	strikes := slices.DeleteFunc(slices.Clone(b.in.History.Strikes), func(s history.Strike) bool { return !s.Overlaps(d.From, d.To) })
 	importance := func(s history.Strike) int {
-		return slices.Index([]why.Need{why.NotNeeded, "", why.Unclear, why.Needed}, b.e.NeedOf(s.ID))
+		return slices.Index([]why.Need{why.NotNeeded, "", why.Unclear, why.OneCause, why.Needed}, b.e.NeedOf(s.ID))
 	}
 	slices.SortStableFunc(strikes, func(p, q history.Strike) int {
 		return cmp.Or(importance(q)-importance(p), cmp.Compare(q.Began, p.Began))

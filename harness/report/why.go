@@ -57,10 +57,13 @@ func whySectionOf(in Input) *whySection {
 // whyLede says in one or two sentences what the violation needs, or returns "".
 func whyLede(e *why.Explanation) string {
 	const most = 4
-	var faults, messages []string
+	var faults, causes, messages []string
 	for _, f := range e.Faults {
 		if f.Need == why.Needed && len(faults) < most {
 			faults = append(faults, clean(f.Name, 80))
+		}
+		if f.Need == why.OneCause && len(causes) < most {
+			causes = append(causes, clean(f.Name, 80))
 		}
 	}
 	if e.Messages != nil {
@@ -75,6 +78,8 @@ func whyLede(e *why.Explanation) string {
 	switch {
 	case e.NeedsNoFault():
 		sentences = append(sentences, "It needs no fault.")
+	case len(causes) > 0:
+		sentences = append(sentences, "One of several causes is "+prose.And(append(faults, causes...))+".")
 	case len(faults) == 1:
 		sentences = append(sentences, "It needs the fault "+faults[0]+".")
 	case len(faults) > 1:
