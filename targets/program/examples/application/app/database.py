@@ -12,9 +12,12 @@ for _ in range(POOL_SIZE):
     pool.put(None)  # a connection that is not open yet
 
 
-def query(sql, *integers):
-    """Commits one statement, and returns the first column of each row as text. Any failure of the database is an OSError."""
-    statement = (sql % integers).encode()
+def query(sql, *values):
+    """Commits one statement, and returns the first column of each row as text. Any failure of the database is an OSError.
+
+    The values are not escaped, so they must be integers or lists of integers.
+    """
+    statement = (sql % values).encode()
     connection = pool.get()
     try:
         connection = connection or Connection()
