@@ -265,16 +265,26 @@ func TestTheSetupOfAKey(t *testing.T) {
 
 	bubble(t, "the first ID counts", func(t *testing.T) {
 		s := reply(t, admin, `2s 200 {"id": "room-late"}`, `200 {"id": "room-early"}`, "200")
-		c := startApplication(t, plan, s.handle)
+		c := startApplication(t, plan, s.handle, s.handle)
 		var group sync.WaitGroup
-		for range 2 {
-			group.Go(func() { write(c, "ok") })
+		for node := range 2 {
+			group.Go(func() {
+				_, err := c.client(node).Write(inTime(t), "k", 7)
+				wantOutcome(t, err, "ok")
+			})
 		}
 		group.Wait()
 		s.expect("GET /me", "POST /rooms k", "POST /rooms k", "PUT /room-early 7", "PUT /room-early 7")
 		if got := secret.New().Redact("room-early"); got != "room-early" {
 			t.Errorf("a log would have %s", got)
 		}
+	})
+	bubble(t, "a slow setup outlasts its operation", func(t *testing.T) {
+		s := reply(t, admin, `7s 200 {"id": 2}`, "200")
+		c := startApplication(t, plan, s.handle)
+		write(c, "fail")
+		write(c, "ok")
+		s.expect("GET /me", "POST /rooms k", "PUT /2 7")
 	})
 	for _, refusal := range []string{"400 already exists", "422 taken"} {
 		bubble(t, "a lost ID is not taken from another response", func(t *testing.T) {

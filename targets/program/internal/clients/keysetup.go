@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -23,13 +24,75 @@ type takenError struct{ error }
 
 func (e takenError) Unwrap() error { return e.error }
 
-// setUpKey sends the requests of "formed" that use {key}, unless they have succeeded for this key, and sets r.key. Clients do not wait for
-// each other, because one on a partitioned node would hold up the rest. The first setup to finish counts for all of them.
+// setUpKey sends the requests of "formed" that use {key}, unless they have succeeded for this key, and sets r.key. The clients of different
+// nodes do not wait for each other, because one on a partitioned node would hold up the rest.
 func (r *requester) setUpKey(ctx context.Context, key string) error {
 	if r.key = r.setupOf(key); r.key != nil || !slices.ContainsFunc(r.setup, isForEachKey) {
 		return nil
 	}
+	if !r.IsApplication {
+		return r.establishKey(ctx, key)
+	}
 
+	r.last = Exchange{}
+	shared := r.joinSetup(ctx, key)
+	select {
+	case <-ctx.Done():
+		return SetupError{fmt.Errorf(`the requests of "formed" for this key have not finished: %w`, ctx.Err())}
+	case <-shared.done:
+	}
+	r.key = shared.by.key
+	r.last = shared.by.last
+	r.lastResponse = shared.by.lastResponse
+	return shared.err
+}
+
+// sharedSetup is the setup of an application's key on one node. It outlasts the operation that has started it. Requests keep arriving, so
+// a slow setup would overload the application for good if each of them started another and then abandoned it.
+type sharedSetup struct {
+	key   string
+	by    *requester
+	began time.Time
+	done  chan struct{}
+	err   error
+}
+
+// sharedSetupAge is the age from which a setup may be hanging, so that the next operation starts another.
+const sharedSetupAge = 10 * time.Second
+
+// joinSetup returns the ongoing setup of a key on the requester's node, or starts one.
+func (r *requester) joinSetup(ctx context.Context, key string) *sharedSetup {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, shared := range r.ongoing {
+		if shared.key == key && shared.by.node == r.node && time.Since(shared.began) < sharedSetupAge {
+			return shared
+		}
+	}
+
+	by := &requester{clusterState: r.clusterState, node: r.node}
+	shared := &sharedSetup{key: key, by: by, began: time.Now(), done: make(chan struct{})}
+	r.ongoing = append(r.ongoing, shared)
+	go shared.run(context.WithoutCancel(ctx))
+	return shared
+}
+
+func (s *sharedSetup) run(ctx context.Context) {
+	defer close(s.done)
+	ctx, cancel := context.WithTimeout(ctx, slowSetupTimeout)
+	defer cancel()
+	if s.by.key = s.by.setupOf(s.key); s.by.key == nil { // another may just have finished
+		s.err = s.by.establishKey(ctx, s.key)
+	}
+	_ = s.by.Close()
+
+	s.by.mu.Lock()
+	defer s.by.mu.Unlock()
+	s.by.ongoing = slices.DeleteFunc(s.by.ongoing, func(other *sharedSetup) bool { return other == s })
+}
+
+// establishKey sets a key up, and sets r.key. The first setup to finish counts for all clients.
+func (r *requester) establishKey(ctx context.Context, key string) error {
 	// No operation has used the key yet, so it can as well have another name on the server.
 	err := r.createKey(ctx, key)
 	if errors.As(err, new(takenError)) && r.setupOf(key) == nil {

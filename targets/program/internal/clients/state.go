@@ -27,6 +27,7 @@ type clusterState struct {
 	results      setupResults // except those for each key
 	sessions     map[*nodes.Node]*loginState
 	keys         map[string]*keySetup
+	ongoing      []*sharedSetup
 	sampleKey    setupResults // of a key whose requests have all created their objects
 	alternatives map[*nodes.Node][]*nodes.Node
 }
