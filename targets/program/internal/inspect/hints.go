@@ -115,7 +115,7 @@ func isIdle(c *project.Container) bool {
 
 // declaredPorts returns the ports that the file and the image name, in that order.
 func declaredPorts(c *project.Container) []int {
-	if runsOnlyClients(c) {
+	if len(c.Resolved.Ports) == 0 || runsOnlyClients(c) {
 		return c.Ports
 	}
 	return slices.Concat(c.Ports, c.Resolved.Ports)

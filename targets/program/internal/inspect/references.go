@@ -35,7 +35,7 @@ func configurationOf(c *project.Container) string {
 	}
 	for _, m := range c.Mounts {
 		if m.Store.Kind == project.File {
-			texts = append(texts, c.ReadFile(m.Target))
+			texts = append(texts, readText(c, m.Target))
 			continue
 		}
 		entries, _ := os.ReadDir(m.Store.Source) // a volume has no source
@@ -43,11 +43,20 @@ func configurationOf(c *project.Container) string {
 			// A mount of the whole repository has the Compose file and the plan, which name every service.
 			isAboutProject := hasAny(project.Words(entry.Name()), []string{"compose", "capsize", "repro"})
 			if slices.Contains(configurationExtensions, path.Ext(entry.Name())) && !isAboutProject {
-				texts = append(texts, c.ReadFile(path.Join(m.Target, entry.Name())))
+				texts = append(texts, readText(c, path.Join(m.Target, entry.Name())))
 			}
 		}
 	}
 	return strings.Join(texts, "\n")
+}
+
+// readText returns a mounted script or configuration file, or "" for an executable or a dump, which would take seconds to search.
+func readText(c *project.Container, name string) string {
+	const maxSize = 128 << 10
+	if text := c.ReadFile(name); len(text) <= maxSize && !strings.Contains(text, "\x00") {
+		return text
+	}
+	return ""
 }
 
 var configurationExtensions = strings.Fields(`.cfg .cnf .conf .env .ini .properties .template .toml .yaml .yml`)

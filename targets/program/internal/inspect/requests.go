@@ -144,7 +144,7 @@ func healthPathsOf(c *project.Container) []string {
 			word = path.Join(cmp.Or(c.WorkingDir, c.Resolved.WorkingDir, "/"), word)
 		}
 		if strings.Contains(strings.ToLower(path.Base(word)), "health") { // any other file may be the whole application
-			command += "\n" + c.ReadFile(word)
+			command += "\n" + readText(c, word)
 		}
 	}
 

@@ -36,7 +36,7 @@ func scriptOf(c *project.Container) string {
 	if i < 0 || strings.HasPrefix(args[0], "-") {
 		return ""
 	}
-	if text := c.ReadFile(args[i]); text != "" {
+	if text := readText(c, args[i]); text != "" {
 		return text
 	}
 	return args[i]
@@ -49,6 +49,9 @@ func isShellPath(arg string) bool {
 // runsOnlyClients reports whether a container has the image of a datastore only for a program such as psql.
 func runsOnlyClients(c *project.Container) bool {
 	script := scriptOf(c)
+	if !slices.ContainsFunc(clientPrograms, func(program string) bool { return strings.Contains(script, program) }) {
+		return false
+	}
 	for _, command := range commandSeparator.Split(notCommands.ReplaceAllString(script, "_"), -1) {
 		words := strings.Fields(command)
 		i := slices.IndexFunc(words, func(word string) bool { return !slices.Contains(shellKeywords, word) && !strings.Contains(word, "=") })
@@ -59,7 +62,7 @@ func runsOnlyClients(c *project.Container) bool {
 			return false
 		}
 	}
-	return hasAny(hostName.FindAllString(script, -1), clientPrograms)
+	return true
 }
 
 // workerWords end the names of services that do background work for good.
