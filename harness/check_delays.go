@@ -67,6 +67,18 @@ func (res *Results) judgeDelays(rec Recorded, checker Checker) {
 	}
 }
 
+// noteStaleCache names the other cause of a lost write, if a register has kept an older value. Requests cannot tell the two apart.
+func (res *Results) noteStaleCache(rec Recorded) {
+	returnedValue := func(op OpResult) bool {
+		_, isValue := op.Output.(int64)
+		return isValue && op.Access == history.Reads
+	}
+	keptOlderValue := func(f Finding) bool { return f.Name == LostWrite && slices.ContainsFunc(f.Ops, returnedValue) }
+	if rec.Info.Application != nil && slices.ContainsFunc(res.Findings, keptOlderValue) {
+		res.Notes = append(res.Notes, "the database may still have the lost writes: a cache entry that is never invalidated looks the same to a client")
+	}
+}
+
 // allowDelays replaces the delays that break no promise or requirement by one note.
 func (res *Results) allowDelays(isDelay func(Finding) bool) {
 	held := slices.Concat(res.Promises, res.Require.Guarantees)

@@ -78,6 +78,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.decide()
 	res.noteDoubtedRejections()
 	res.noteUncheckedPromises(rec)
+	res.noteStaleCache(rec)
 	res.noteFinalWait(rec)
 	res.noteUndrained(rec)
 	res.noteJournal(rec)

@@ -18,6 +18,10 @@ const (
 	backlogTime = 3 * time.Minute
 	// applicationRoundTimeout lets one round of final reads outlast a rate limit that is counted by the minute.
 	applicationRoundTimeout = 150 * time.Second
+
+	// The pause between two rounds doubles, because an application that has lost its data lacks writes on thousands of keys.
+	firstLatePause   = 500 * time.Millisecond
+	longestLatePause = 32 * time.Second
 )
 
 // lateReads makes the final reads of an application.
@@ -74,7 +78,7 @@ func (l *lateReads) readRound(ctx context.Context, calls Generator) error {
 func (l *lateReads) awaitWrites(ctx context.Context, settled time.Time) error {
 	r := l.run
 	progress := catchUp{run: r, seen: map[finalAnswer]bool{}, changedAt: time.Now()}
-	for pause := firstPause; ; pause = min(2*pause, 2*longestPause) {
+	for pause := firstLatePause; ; pause = min(2*pause, longestLatePause) {
 		h, complete, err := r.recordedSoFar(ctx)
 		if !complete {
 			return err
@@ -93,6 +97,9 @@ func (l *lateReads) awaitWrites(ctx context.Context, settled time.Time) error {
 			return nil
 		}
 
+		if left := time.Until(settled); left > 0 {
+			pause = min(pause, max(left, firstLatePause))
+		}
 		r.watcher.detail("waiting for writes that the final reads lack")
 		if time.Since(settled) > backlogTime || r.lost.Err() != nil || !Wait(ctx, pause) {
 			return nil

@@ -108,6 +108,7 @@ func TestNamedRequestsMixWithEveryWorkload(t *testing.T) {
 }
 
 func TestAnApplicationGetsNoValueTwice(t *testing.T) {
+	testtier.Slow(t)
 	for _, w := range withPlainWrites() {
 		var sent sync.Map
 		var writes atomic.Int64
@@ -160,7 +161,8 @@ func lateExcept(delays ...time.Duration) behavior {
 }
 
 func TestExactlyOnceAllowsOnlyDelays(t *testing.T) {
-	for _, w := range quickToRefute([]harness.Workload{workloads.Append(), workloads.Counter(), workloads.Queue(), workloads.UnorderedQueue()}) {
+	testtier.Slow(t)
+	for _, w := range []harness.Workload{workloads.Append(), workloads.Counter(), workloads.Queue(), workloads.UnorderedQueue()} {
 		once := promising(harness.ExactlyOnce)
 		runAgainst(t, w, lateExcept(100*time.Second), application(), once).expect(t, harness.Valid, "the promises allow that")
 		runAgainst(t, w, lateExcept(), application(), once).expect(t, harness.Invalid, "exactly-once")
@@ -186,6 +188,7 @@ func (d deferring) Start(_ context.Context, env harness.Env) (harness.Cluster, e
 }
 
 func TestOnlyDeferredWritesMayBeStaleByDefault(t *testing.T) {
+	testtier.Slow(t)
 	accepted := func(test *harness.Test, _ *harness.About) { test.Target = deferring{test.Target.(*server)} }
 	w := workloads.Append()
 	runAgainst(t, w, lateExcept(0), application()).expect(t, harness.Invalid, "--promises exactly-once,converges")
@@ -236,6 +239,7 @@ func TestPaginationIsNoLoss(t *testing.T) {
 }
 
 func TestPaginationHidesNoLoss(t *testing.T) {
+	testtier.Slow(t)
 	w := workloads.Append()
 	runAgainst(t, w, paginated(5, 20), application()).expect(t, harness.Invalid, "lost")
 	runAgainst(t, w, paginated(100, 20), application(), unprobed).expect(t, harness.Invalid, "lost")
@@ -269,7 +273,7 @@ func cached(o *outage, lifetime time.Duration, prefix string) behavior {
 		case time.Now().Before(cache[call.Key].expiry):
 			result = cache[call.Key].result
 		case result.Value != nil:
-			cache[call.Key] = entry{result, time.Now().Add(lifetime)}
+			cache[call.Key] = entry{harness.Result{Value: result.Value}, time.Now().Add(lifetime)}
 		}
 		return result, err
 	}
@@ -282,11 +286,14 @@ func (s single) Nodes() []harness.Node                                       { r
 func (s single) Start(context.Context, harness.Env) (harness.Cluster, error) { return s, nil }
 
 func TestAStaleCacheEntryMustExpire(t *testing.T) {
+	testtier.Slow(t)
 	oneNode := func(test *harness.Test, _ *harness.About) { test.Target = single{test.Target.(*server)} }
 	w := workloads.Register()
 	o := new(outage)
 	for _, g := range []harness.Guarantee{harness.Durable, harness.Converges} {
-		runAgainst(t, w, cached(o, time.Hour, "n"), application(), promising(g), o.schedule, oneNode).expect(t, harness.Invalid, string(g))
+		run := runAgainst(t, w, cached(o, time.Hour, "n"), application(), promising(g), o.schedule, oneNode)
+		run.expect(t, harness.Invalid, string(g))
+		run.expect(t, harness.Invalid, "a cache entry")
 		runAgainst(t, w, cached(o, time.Minute, "n"), application(), promising(g), o.schedule, oneNode).expect(t, harness.Valid, "stale")
 	}
 
@@ -307,6 +314,7 @@ func rejectingAfterLoad(err error, length time.Duration) behavior {
 }
 
 func TestRateLimitedFinalReadsAreNoUnreadableKey(t *testing.T) {
+	testtier.Slow(t)
 	options := []option{application(), unprobed, new(outage).schedule}
 	runAgainst(t, workloads.Set(), rejectingAfterLoad(harness.ErrRateLimited, time.Minute), options...).expect(t, harness.Valid, "")
 	runAgainst(t, workloads.Set(), rejectingAfterLoad(harness.ErrRateLimited, time.Hour), options...).expect(t, harness.Unknown, "kept the final reads")

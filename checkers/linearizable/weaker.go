@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness"
@@ -50,14 +51,19 @@ func (r *run) findWeaker(ctx context.Context) {
 	r.explainEnd()
 }
 
-// skips reports whether a weaker guarantee is left undecided, and notes that for the verdict. Durability never is, because lost data is
-// the finding that matters most.
+// skips reports whether a weaker guarantee is left undecided, and notes that for a long history. Durability never is, because lost data
+// is the finding that matters most.
 func (r *run) skips(ctx context.Context, g harness.Guarantee) bool {
 	isAudited := r.spec.audits() && g != harness.Sequential && g != harness.LinearizableWrites
-	if r.keys.taken <= unneeded.MaxOperations || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
+	isLong := r.keys.taken > unneeded.MaxOperations
+	// Writes that may be applied in any order make even a short history slow to search.
+	isCheap := !isLong && !once.IsNeeded(ctx)
+	if isCheap || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
 		return false
 	}
-	r.skipped = append(r.skipped, g)
+	if isLong {
+		r.skipped = append(r.skipped, g)
+	}
 	return true
 }
 
