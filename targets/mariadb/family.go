@@ -49,6 +49,7 @@ func family() *product.Family {
 			Recommended:    harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
 		CannotWipe:  "with an empty disk, a primary would create a new database, and Galera's first node a second cluster",
+		Harmless:    harmless,
 		Login:       login,
 		Examine:     examine,
 		IsRejection: isRejection,

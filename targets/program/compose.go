@@ -327,6 +327,9 @@ func (np *nodePlan) projectRoles(p *project.Project, members harness.Roles, env 
 	if len(leftAlone.Nodes) > 0 {
 		roles = append(roles, leftAlone)
 	}
+	for i, role := range roles[1:] {
+		roles[1+i].Spec.Harmless = inspect.HarmlessFor(p, role.Nodes, builtin.Protocols())
+	}
 	return roles
 }
 

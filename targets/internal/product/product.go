@@ -30,8 +30,9 @@ type Family struct {
 	// SharesAdmin gives the protocol's admin commands to any server that speaks it. Otherwise only Compose projects get them, because a
 	// server that merely imitates the protocol tends to lack them.
 	SharesAdmin bool
-	// CannotWipe is as in nodes.Spec.
+	// CannotWipe and Harmless are as in nodes.Spec.
 	CannotWipe string
+	Harmless   []string
 	// Login returns the login that the configuration of a server implies, or the zero value.
 	Login func(Launch) Login
 	// Examine asks a server what it is. It is repeated after an error, and may be called before the cluster has formed.
