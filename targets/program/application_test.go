@@ -17,7 +17,12 @@ import (
 func projectTarget(t *testing.T, services, keys string) (harness.Target, error) {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	for name, text := range map[string]string{"compose.yaml": "services: {" + services + "}", "app.ini": "tax_host = tax\nuser = jobs\n"} {
+	for name, text := range map[string]string{
+		"compose.yaml": "services: {" + services + "}",
+		"app.ini":      "tax_host = tax\nuser = jobs\n",
+		"go.mod":       "module client",
+		"main.go":      "package main",
+	} {
 		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +85,7 @@ func TestApplicationsAndTheirDependencies(t *testing.T) {
 		},
 		{
 			name: "a product with a client", services: "kafka: {image: kafka, depends_on: [zoo]}, zoo: {image: zookeeper}",
-			connect: "kafka", members: "zoo", speaks: "client: /client", want: "datastore",
+			connect: "kafka", members: "zoo", speaks: "client: go run .", want: "datastore",
 		},
 
 		{name: "no leader", services: db + api, connect: "api", members: "db:4222/nats", want: "cannot ask db for its leader"},
