@@ -88,11 +88,10 @@ func (c *column) addWork(cell *Cell, p period) {
 	since := func(steps int) window { return window{p.to, p.to + time.Duration(steps)*step} }
 	all := int(p.quiet.length() / step)
 	needed := sort.Search(all, func(steps int) bool { return c.workIn(since(steps)).Seen > 0 })
-	switch {
-	case !c.isWorkStalled(since(needed)): // it took no longer than usual for a read to show a write
-	case needed == all:
+	switch wasStalled := c.isWorkStalled(since(needed)); {
+	case wasStalled && needed == all:
 		cell.Recovery = c.noRecovery(p)
-	default:
+	case wasStalled || cell.Outcome == Deferred && needed < all:
 		cell.Recovery.After = max(cell.Recovery.After, since(needed).length())
 	}
 }
