@@ -49,6 +49,8 @@ type page struct {
 	Next       []step
 	Commands   []fact
 	Data       string // for the script
+	// InvariantsFirst is true if the headline is about a check, whose rows then follow it directly.
+	InvariantsFirst bool
 	// The call sites that the faults named, and what the simulator could not reproduce.
 	Sites       []fact
 	MoreSites   int
@@ -110,9 +112,11 @@ func pageOf(in Input) page {
 	p.Word = strings.ToUpper(p.Outcome.Word[:1]) + strings.ToLower(p.Outcome.Word[1:])
 	if len(r.Findings) > 0 {
 		p.Story, p.Stories = storiesOf(in)
+		p.Headline = p.Story.Title
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = cycleOf(r.Findings[0]), stackOf(r.Findings[0], 120, maxStack)
 		p.KnownBugs = knownBugsOf(r)
+		p.InvariantsFirst = invariantOf(r.Findings[0], r) != nil
 	}
 	if len(r.Findings) == 0 && r.Verdict != harness.Valid && cells(p.Headline) > longestReasonAsHeadline {
 		p.Story.Lede = upper(cmp.Or(sentence(r.Inconclusive), p.Headline))

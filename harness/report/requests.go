@@ -26,6 +26,7 @@ type requestsPicture struct {
 	timeout  time.Duration
 	patience map[string]time.Duration
 	wrong    map[int]bool
+	strikes  []history.Strike
 }
 
 type requestLine struct{ request, node string }
@@ -42,11 +43,16 @@ type outcomePath struct {
 	Word, Path string
 }
 
-// wrongResponse is the outcome of an operation that a finding proves wrong.
-const wrongResponse impact.Outcome = "wrong"
+// Only single operations have these outcomes.
+const (
+	wrongResponse impact.Outcome = "wrong" // a finding proves it wrong
+	heldResponse  impact.Outcome = "held"  // it succeeded late, after a heal; the grid does not count that as served
+)
 
 // drawnOutcomes are those of single operations. A later one hides an earlier one in the same cell.
-var drawnOutcomes = []impact.Outcome{impact.Limited, impact.Served, impact.Slow, impact.Pending, impact.Failed, impact.Hung, wrongResponse}
+var drawnOutcomes = []impact.Outcome{
+	impact.Limited, impact.Served, impact.Slow, heldResponse, impact.Pending, impact.Failed, impact.Hung, wrongResponse,
+}
 
 // requestsPictureOf returns nil unless the run is that of an application.
 func requestsPictureOf(in Input) *requestsPicture {
@@ -55,7 +61,7 @@ func requestsPictureOf(in Input) *requestsPicture {
 		return nil
 	}
 	p := &requestsPicture{
-		End: num(milliseconds(loadLength(in))), Services: faultLanes(in),
+		End: num(milliseconds(loadLength(in))), Services: faultLanes(in), strikes: in.History.Strikes,
 		lines: map[requestLine]int{}, timeout: in.Info.OpTimeout, patience: impact.Patience(in.History), wrong: in.Results.WrongOps(),
 	}
 	nodes = nodes[:min(len(nodes), maxLeaderLanes)]
@@ -91,10 +97,12 @@ func (p *requestsPicture) outcomeOf(op *history.Pair) impact.Outcome {
 	switch {
 	case p.wrong[op.Index]:
 		return wrongResponse
-	case op.Answered() && op.Return-op.Call > p.patience[op.F]:
-		return impact.Slow
+	case !op.Answered() || op.Return-op.Call <= p.patience[op.F]:
+		return impact.OutcomeOf(op, p.timeout)
+	case slices.ContainsFunc(p.strikes, func(s history.Strike) bool { return op.Call < s.Heal && s.Heal <= op.Return }):
+		return heldResponse
 	}
-	return impact.OutcomeOf(op, p.timeout)
+	return impact.Slow
 }
 
 // draw sets the Paths. An operation colours its line from its invocation to that of the next one.
@@ -126,8 +134,8 @@ func (p *requestsPicture) draw(h history.History, end time.Duration) {
 		switch outcome {
 		case wrongResponse:
 			word = "wrong data or lost write"
-		case impact.Slow:
-			word = "served late"
+		case heldResponse:
+			word = "waited for the fault to end"
 		}
 		if seen[rank] {
 			p.Paths = append(p.Paths, outcomePath{outcome, word, paths[rank].String()})

@@ -261,7 +261,7 @@ function showMoment() {
   if (!edge) return
   logMoment = edge
   $('#log').closest('details').open = true
-  $('#log').scrollTop = edge.offsetTop
+  $('#log').scrollTop = lineAfter(moment.at / 1000 - 1).offsetTop // many logs have only whole seconds
 }
 
 for (const part of all('.scripted')) part.hidden = false

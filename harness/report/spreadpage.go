@@ -15,6 +15,7 @@ type gridPicture struct {
 	Requests []fact // each with its usual latency
 	Services []gridService
 	Legend   []gridKey
+	HasAlarm bool
 	Caveats  []string
 	Moments  []gridMoment
 }
@@ -53,7 +54,7 @@ func gridPictureOf(in Input) *gridPicture {
 	if g == nil {
 		return nil
 	}
-	p := &gridPicture{Caveats: g.caveats()}
+	p := &gridPicture{Caveats: g.caveats(), HasAlarm: someCell(g.Rows, isAlarming)}
 	for _, request := range g.Requests {
 		usual := ""
 		if request.Served > 0 {

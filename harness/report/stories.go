@@ -25,6 +25,11 @@ func storiesOf(in Input) (first story, all []story) {
 	leaders := leadershipsOf(in.Events, in.Info.Roles)
 	first = tell(findings[0], in.Results, leaders)
 	first.Title = headline(in)
+	// The evidence for a failure to recover would make the heading several lines long.
+	if claim, evidence, isLong := strings.Cut(first.Title, ": "); isLong && isApplication(in.Results) && isOutageFinding(findings[0]) {
+		first.Title = claim
+		first.Lede = upper(evidence)
+	}
 	if cycleOf(findings[0]) != nil { // which is drawn
 		first.Why = ""
 	}

@@ -243,7 +243,8 @@ func (p *printer) counterexample(in Input) {
 			p.line("")
 		}
 	}
-	if text := judgement(r); text != "" {
+	isObvious := p.noTimeline && f.Guarantee == harness.Recovers
+	if text := judgement(r); text != "" && !isObvious {
 		p.paragraph("  ", 2, p.style.plain, p.reword(text, promisesAdvice)+".")
 	}
 	if len(r.Findings) > 1 {
