@@ -18,7 +18,7 @@ type serviceFailure struct {
 
 // recordFailure remembers the exit of a container that is left alone, unless the cluster is still starting.
 func (n *Node) recordFailure(end harness.Event, willRestart bool) {
-	if !n.cluster.roles[0].hasStarted.Load() {
+	if !n.cluster.hasStarted.Load() {
 		return
 	}
 	how := end.Text

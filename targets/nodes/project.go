@@ -106,6 +106,9 @@ func (d *deployment) startProject(ctx context.Context) error {
 	for _, c := range d.roles {
 		c.hasStarted.Store(true)
 	}
+	for _, n := range d.leftAlone { // from now on, their restart policies have no limit of capsize's
+		n.cluster.hasStarted.Store(true)
+	}
 	return nil
 }
 
