@@ -42,6 +42,7 @@ func TestACheckRunsAlikeInEveryRuntime(t *testing.T) {
 }
 
 func TestAFailedCheckIsAFindingLikeAnyOther(t *testing.T) {
+	testtier.Nightly(t)
 	w := newWorkspace(t, "testdata/checks", "redis")
 	t.Parallel()
 	const plan = storePlan + `
@@ -50,8 +51,8 @@ func TestAFailedCheckIsAFindingLikeAnyOther(t *testing.T) {
 `
 	w.write("capsize.yaml", plan)
 	w.expect("capsize trust compose.yaml && capsize run", exitcode.Usage, "check in shellless: redis-cli")
-	w.expect(runChecks+"virtual", exitcode.Violation, `"no sets" failed with exit code 1 on tools`, "sadd:calls=", `"responds" passed 2 min`)
-	w.expect("capsize check latest", exitcode.Violation, "sadd:calls=")
+	w.expect(runChecks+"virtual", exitcode.Violation, `"no sets" failed with exit code 1 on tools`, "cmdstat_sadd:calls=", `"responds" passed 2 min`)
+	w.expect("capsize check latest", exitcode.Violation, "cmdstat_sadd:calls=")
 	w.expect("capsize repro latest --allow-command", exitcode.Violation, "no sets")
 	w.write("capsize.yaml", plan+`accept: {failed check "no sets": known}`)
 	w.expect(runChecks+"virtual --runs 2", exitcode.Valid, "accepted")

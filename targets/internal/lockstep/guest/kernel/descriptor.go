@@ -231,7 +231,12 @@ func (d *descriptor) duplicateAs(fd, flags int) (uintptr, syscall.Errno) {
 
 func (d *descriptor) stat() (syscall.Stat_t, syscall.Errno) {
 	mode := uint32(syscall.S_IFCHR | 0o666)
+	var number uint64
 	switch o := d.object.(type) {
+	case *device:
+		if o.kind == logDevice { // grep prints nothing if its output has the inode of /dev/null
+			number = 1
+		}
 	case named:
 		status, errno := statAt(o.realFile(), "", atEmptyPath)
 		return disguise(status), errno
@@ -241,7 +246,7 @@ func (d *descriptor) stat() (syscall.Stat_t, syscall.Errno) {
 			mode = syscall.S_IFIFO | 0o600
 		}
 	}
-	return syscall.Stat_t{Mode: mode, Nlink: 1, Blksize: blockSize}, 0
+	return syscall.Stat_t{Ino: number, Mode: mode, Nlink: 1, Blksize: blockSize}, 0
 }
 
 func (c *call) fcntl(d *descriptor) (uintptr, syscall.Errno) {
