@@ -54,7 +54,7 @@ func firstPowerLoss(h history.History) time.Duration {
 
 func (res *Results) journalNote() string {
 	j := res.JournalReplay
-	tuning := res.advise("%s", remedy.Set("tuning", replay.JournalParameter+"=ordered"))
+	tuning := res.advise("%s", remedy.Set("tuning", replay.OrderedJournal))
 	subject := fmt.Sprintf("the finding %q", j.Finding)
 	switch j.Outcome {
 	case replay.Remains:

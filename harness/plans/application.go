@@ -1,10 +1,12 @@
 package plans
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/replay"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -22,6 +24,9 @@ func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
 	usual.Nemesis = nemesis.StandardName
 	usual.Rate = applicationRate
 	usual.OpTimeout = harness.DefaultOpTimeout
+	if given.Runtime == harness.VirtualRuntime && given.IsCompose() { // whether a dependency syncs its directories is not the user's question
+		usual.Tuning = cmp.Or(usual.Tuning, replay.OrderedJournal)
+	}
 
 	p := given.Under(usual)
 	workload, err := c.Workload(p.workloadToRun())
@@ -35,10 +40,10 @@ func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
 	return usual
 }
 
-// withStoredRate keeps the default rate of applications from applying to the stored plan of a run that had no rate.
-func (p Plan) withStoredRate(text []byte) Plan {
-	if isStored(text) && p.IsCompose() && len(p.Calls)+len(p.Client) > 0 {
-		return p.Under(Plan{Given: map[string]bool{"rate": true}})
+// withoutApplicationDefaults keeps those defaults from applying to the stored plan of a run that had no tuning.
+func (p Plan) withoutApplicationDefaults(text []byte) Plan {
+	if isStored(text) && p.IsCompose() && p.Runtime == harness.VirtualRuntime && len(p.Calls)+len(p.Client) > 0 {
+		p.Tuning = cmp.Or(p.Tuning, "none")
 	}
 	return p
 }

@@ -76,7 +76,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 	}
 	err = f.eachPlanKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
 	p.NoContract = p.NoContract || p.predatesContract(text)
-	p = p.withStoredRate(text)
+	p = p.withoutApplicationDefaults(text)
 	p.Nodes = cmp.Or(p.Nodes, p.Speaking().Nodes) // so that a recorded plan is complete again; see withNodesInRole
 	return p.withSnapshot(), err
 }

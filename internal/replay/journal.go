@@ -27,3 +27,6 @@ func SkipJournal(ctx context.Context) context.Context {
 
 // SkipsJournal reports whether a context comes from [SkipJournal].
 func SkipsJournal(ctx context.Context) bool { return ctx.Value(skipJournalKey{}) != nil }
+
+// OrderedJournal is the tuning with which any fsync makes earlier directory changes durable.
+const OrderedJournal = JournalParameter + "=ordered"

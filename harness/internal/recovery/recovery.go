@@ -96,7 +96,7 @@ func (p Period) Outage(s Stream) Samples {
 
 // Works reports whether recent writes have become visible. It is also true if there has been nothing to see for a while.
 func (p Period) Works() bool {
-	work := WorkIn(p.Last(sparseWait).Ops)
+	work := WorkIn(p.Last(max(sparseWait, p.Length()/2)).Ops)
 	return work.Seen > 0 || p.Length() >= sparseWait && WorkIn(p.Ops).Missed == 0
 }
 

@@ -12,12 +12,16 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // inRuntime returns the plan of a run for another runtime.
 func inRuntime(p plans.Plan, runtime string) plans.Plan {
 	p.Runtime = runtime
 	p.Program = ""
+	if runtime != harness.VirtualRuntime && p.Tuning == replay.OrderedJournal { // the default of a simulated application
+		p.Tuning = ""
+	}
 	if runtime == harness.VirtualRuntime && p.Rate == 0 { // a simulation without a limit takes far longer, so it gets its default
 		p.Given = maps.Clone(p.Given)
 		delete(p.Given, "rate")
