@@ -169,7 +169,7 @@ func TestTheOutcomesOfNamedCalls(t *testing.T) {
 		{"the first attempt wins", resent, "1.5s 200;409", "ok", twice},
 		{"in progress", resent, "503;409", "info", twice + ";" + twice},
 		{"a limited retry", resent, "break;429", "info limited", ""},
-		{"two writes", resent + "\n" + resent, "200", "ok", "POST /o i7;POST /o i2000000001"},
+		{"two writes", resent + "\n" + resent, "200", "ok", "POST /o i7;POST /o i60000001"},
 	} {
 		bubble(t, c.name, func(t *testing.T) {
 			s := reply(t, strings.Split(c.responses, ";")...)
@@ -190,7 +190,7 @@ func TestTheWritesOfAnApplication(t *testing.T) {
 		_, _ = c.Increment(inTime(t), "k", 1)
 		_, _ = c.Increment(inTime(t), "k", 1)
 		_, _, _ = c.Counter(inTime(t), "k")
-		s.expect("POST /k 1 k-2000000001", "POST /k 1 k-2000000002", "GET /k")
+		s.expect("POST /k 1 k-60000001", "POST /k 1 k-60000002", "GET /k")
 	})
 
 	bubble(t, "an ETag makes a compare-and-set", func(t *testing.T) {

@@ -20,8 +20,8 @@ import (
 // namedKeys is how many keys the named calls share. They are not those of a datatype, whose reads would then return unknown values.
 const namedKeys = 10
 
-// firstProbeValue is above the values of the load and of the contract check, and leaves room within 32 bits.
-const firstProbeValue = 2_000_000_000
+// firstProbeValue is above the values of the load and of the contract check, and still fits a column of eight digits.
+const firstProbeValue = 60_000_000
 
 // probeValue returns a value that the cluster has not been sent.
 func (s *clusterState) probeValue() int64 { return firstProbeValue + s.probes.Add(1) }
