@@ -193,6 +193,16 @@ func TestTheWritesOfAnApplication(t *testing.T) {
 		s.expect("POST /k 1 k-60000001", "POST /k 1 k-60000002", "GET /k")
 	})
 
+	bubble(t, "a pattern is matched against the page that follows a form", func(t *testing.T) {
+		s := reply(t, "302 /done", "200 Saved", "302 /done", "200 Sorry")
+		c := startApplication(t, "calls:\n  read: GET /{key}\n  write: POST /{key} v={value} -> /Saved/", s.handle).client(0)
+		for _, want := range []string{"ok", "info"} {
+			_, err := c.Write(inTime(t), "k", 7)
+			wantOutcome(t, err, want)
+		}
+		s.expect("POST /k v=7", "GET /done", "POST /k v=7", "GET /done")
+	})
+
 	bubble(t, "an ETag makes a compare-and-set", func(t *testing.T) {
 		s := reply(t, "200 1", "200", "200 2", "412")
 		c := startApplication(t, `mismatch_if: ^412

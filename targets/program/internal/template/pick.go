@@ -187,6 +187,9 @@ func (p *pick) hasValue() bool { return p != nil && (p.pattern == nil || p.patte
 // HasPick reports whether the template has an arrow.
 func (t *Template) HasPick() bool { return t.pick != nil }
 
+// PicksPattern reports whether the result is found by a regular expression, as it is in a page.
+func (t *Template) PicksPattern() bool { return t.pick != nil && t.pick.pattern != nil }
+
 // PicksLocation reports whether the result is the Location header. A redirect is then the wanted response.
 func (t *Template) PicksLocation() bool { return t.pick != nil && t.pick.header == "Location" }
 
