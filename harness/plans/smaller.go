@@ -50,18 +50,22 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 	if end := endOfFinding(res); end > 0 {
 		cut = cut.until(end + afterFaults)
 	}
+	keepsLoad := res.Spread != nil // three clients neither exhaust an application's pool nor cause a storm
 	var all []Smaller
 	if n := len(cut.Schedule); n > 1 {
 		last := cut
 		for range n - 1 {
 			last = last.withoutFault(0)
 		}
-		all = append(all, Smaller{last.fewest().early(), "only the last fault"})
-		if res.Spread != nil { // an application's failure may need all of its clients
-			all = append(all, Smaller{last.early(), "only the last fault, under the full load"})
+		if !keepsLoad {
+			last = last.fewest()
 		}
+		all = append(all, Smaller{last.early(), "only the last fault"})
 	}
-	all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
+	if !keepsLoad {
+		all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"})
+	}
+	all = append(all, Smaller{cut.early(), "stop after the violation"})
 
 	// In simulation, a run that only ends earlier has the same history up to its end.
 	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
