@@ -117,7 +117,7 @@ func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) erro
 
 // StarterPlan implements [starterplan.Source] from the project's files.
 func (c composeProject) StarterPlan() *starterplan.Plan {
-	if !inspect.MayHaveApplication(c.loaded.Project, builtin.Protocols()) {
+	if !c.choices.MayHaveApplication(builtin.Protocols()) {
 		return nil
 	}
 	return &starterplan.Plan{Database: c.choices.SQLService(builtin.Protocols())}

@@ -146,8 +146,12 @@ func (in *inspection) applicationNotes(c choice) []string {
 	return nil
 }
 
-// MayHaveApplication reports whether a project's files suggest an application. Only an inspection can tell.
-func MayHaveApplication(p *project.Project, datastores []nodes.Protocol) bool {
+// MayHaveApplication reports whether a project's files suggest that clients would reach an application. Only an inspection can tell.
+func (c Choices) MayHaveApplication(datastores []nodes.Protocol) bool {
+	p := c.project
+	if len(c.Connect) > 0 && isDatastoreImage(p.Container(c.Connect[0]), datastores) {
+		return false
+	}
 	r := referencesIn(p)
 	return slices.ContainsFunc(p.Containers, func(c *project.Container) bool {
 		isOther := isDatastoreImage(c, datastores) || isProxy(c) || isNamed(c, toolProducts)
