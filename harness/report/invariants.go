@@ -103,9 +103,26 @@ func fitColumns(table [][]string, room int) (widths []int) {
 	return widths
 }
 
-// invariantSummary lists the checks that the verdict and the findings do not mention.
+// briefFailure returns the first row or the last line of a failure.
+func briefFailure(f *harness.InvariantFailure) string {
+	if len(f.Rows) == 0 {
+		return f.Output[strings.LastIndexByte(f.Output, '\n')+1:]
+	}
+	var values []string
+	for i, value := range f.Rows[0][:min(len(f.Rows[0]), len(f.Columns))] {
+		values = append(values, f.Columns[i]+"="+value)
+	}
+	return harness.Counted(f.RowCount, "row") + ", first " + strings.Join(values, " ")
+}
+
+// isHeadline reports whether a check is the first finding, whose rows are below the verdict.
+func isHeadline(check harness.InvariantResult, r harness.Results) bool {
+	return len(r.Findings) > 0 && r.Findings[0].Name == invariant.FindingName(check.Name)
+}
+
+// invariantSummary lists the checks that the verdict is not about.
 func (p *printer) invariantSummary(r harness.Results) {
-	var passed, undecided []string
+	var passed, failed, undecided []string
 	var waited string
 	for _, check := range r.Invariants {
 		name := `"` + clean(check.Name, longestValue) + `"`
@@ -113,12 +130,17 @@ func (p *printer) invariantSummary(r harness.Results) {
 		case check.Verdict == harness.Valid:
 			passed = append(passed, name)
 			waited = harness.HowLong(check.Waited)
+		case check.Verdict == harness.Invalid && check.Failure != nil && !isHeadline(check, r):
+			failed = append(failed, strings.TrimSuffix(name+": "+clip(clean(briefFailure(check.Failure), longestLine), 60), ": "))
 		case check.Verdict != harness.Invalid && check.String() != r.Reason:
 			undecided = append(undecided, name)
 		}
 	}
 
 	var parts []string
+	if len(failed) > 0 {
+		parts = append(parts, "✗ "+harness.Listed(failed, 1))
+	}
 	if len(passed) > 0 {
 		parts = append(parts, "✓ "+harness.Listed(passed, 3)+" passed "+waited+" after the load")
 	}
@@ -138,8 +160,8 @@ func (p *printer) invariants(r harness.Results) {
 		if row.Text != "" {
 			p.paragraph("    ", 4, p.style.dim, row.Text)
 		}
-		if len(r.Findings) > 0 && invariantOf(r.Findings[0], r) == &r.Invariants[i] {
-			continue // its rows are above
+		if isHeadline(r.Invariants[i], r) {
+			continue
 		}
 		for line := range strings.Lines(drawFailure(r.Invariants[i].Failure, p.width-6, maxTextRows, p.style)) {
 			p.line("    " + strings.TrimSuffix(line, "\n"))

@@ -28,10 +28,9 @@ func TestEveryReportShowsTheChecks(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := out.String()
-		want := []string{"500 rows", "charges", "4711", "more rows", "audit", "stocked", "passed 30 s after the load"}
-		if lines := strings.Split(text, "\n"); name != "screen" {
-			want = append(want, "unbalanced")
-		} else if len(lines) > screenLines || slices.ContainsFunc(lines, func(line string) bool { return cells(line) > 80 }) {
+		want := []string{"500 rows", "charges", "4711", "more rows", "audit", "unbalanced", "stocked", "passed 30 s after"}
+		lines := strings.Split(text, "\n")
+		if name == "screen" && (len(lines) > screenLines || slices.ContainsFunc(lines, func(line string) bool { return cells(line) > 80 })) {
 			t.Errorf("the text does not fit a screen:\n%s", text)
 		}
 
