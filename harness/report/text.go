@@ -193,6 +193,9 @@ func Brief(r harness.Results) string {
 	switch {
 	case r.Verdict == harness.Valid:
 		text := "no anomalies in " + harness.Counted(r.Ops.Total, "operation")
+		if isApplication(r) { // its data may be unchecked, or stale as promised
+			text = "no violations in " + harness.Counted(r.Ops.Total, "request")
+		}
 		if n := len(struckFaults(r.Faults)); n > 0 {
 			text += " under " + harness.Counted(n, "fault")
 		}
