@@ -20,6 +20,9 @@ func TestCommandsAndScriptsNeedApproval(t *testing.T) {
 		}
 
 		texts := []string{"speaks: http\n%s: NAME=shown"}
+		if key.Name == "checks" {
+			texts = []string{"%s: {rule: {api: NAME=shown}}"}
+		}
 		if key.Is(plankey.Role) {
 			texts = append(texts, "roles: {db: {%s: NAME=shown}}")
 		}

@@ -72,6 +72,8 @@ func randomPlan(t *testing.T, rng *rand.Rand, keys []plankey.Key) plans.Plan {
 			*field = []nemesis.Line{{At: time.Duration(rng.IntN(9000)) * time.Millisecond, For: time.Second, Fault: "kill:one"}}
 		case *nights.Accepted:
 			*field = nights.Accepted{text(): "see " + text()}
+		case *plans.Checks:
+			*field = plans.Checks{{Name: fmt.Sprintf("%.50s", text()), Service: text(), Text: text()}}
 		case *plans.Roles:
 			ofRole := slices.DeleteFunc(plans.Declarations(), func(key plankey.Key) bool { return !key.Is(plankey.Role) })
 			*field = plans.Roles{{Name: "db", Plan: randomPlan(t, rng, ofRole)}, {Name: "app", Plan: randomPlan(t, rng, ofRole)}}
