@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/inputfile"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/starterplan"
@@ -32,6 +35,9 @@ func (t *composeTarget) recognizeApplication() {
 	}
 
 	roles := t.choices.ServiceRoles()
+	if t.namesFormerRole(roles) {
+		roles = t.choices.Roles()
+	}
 	for i, role := range roles {
 		roles[i].HasLeader = t.choices.ListenerOf(role.Nodes[0]).Protocol != ""
 	}
@@ -41,6 +47,27 @@ func (t *composeTarget) recognizeApplication() {
 	t.application = new(*cmp.Or(declared, &harness.Application{}))
 	t.application.Dependencies = layout.Dependencies(roles)
 	t.serving.clients.IsApplication = true
+}
+
+// nameInFault matches the words of a fault or a trigger, among which are the names of roles.
+var nameInFault = regexp.MustCompile(`[\w-]+`)
+
+// namesFormerRole reports whether the plan's faults name a role that the project has only if it is grouped like a datastore, as earlier
+// releases did.
+func (t *composeTarget) namesFormerRole(services harness.Roles) bool {
+	texts := []string{t.plan.Nemesis}
+	if info, err := os.Stat(t.plan.ScheduleFile); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		file, _ := inputfile.Read(t.plan.ScheduleFile, inputfile.MaxSize) // the plan reports a schedule that cannot be read
+		texts = append(texts, string(file))
+	}
+	for _, line := range t.plan.Schedule {
+		texts = append(texts, line.Fault, line.When, line.Until)
+	}
+	return slices.ContainsFunc(nameInFault.FindAllString(strings.Join(texts, " "), -1), func(name string) bool {
+		_, wasRole := t.roles.Named(name)
+		_, isRole := services.Named(name)
+		return wasRole && !isRole
+	})
 }
 
 // leaderProtocol returns the protocol in which a replicated dependency is asked for its leader.

@@ -68,6 +68,10 @@ func TestApplicationsAndTheirDependencies(t *testing.T) {
 			connect: "api", members: "db,svc,mail_v2", want: "[api db mail_v2 svc-a svc-b] [db svc-a svc-b]",
 		},
 		{
+			name: "a role of an earlier release", services: db + api + "svc-a: {image: a}, svc-b: {image: b}", connect: "api", members: "db,svc",
+			speaks: "speaks: http\nnemesis: kill:svc.all", want: "[api db svc] [db svc]",
+		},
+		{
 			name: "replicas", services: db + api + "standby: {image: postgres}, redis-1: {image: redis}, redis-2: {image: redis}", connect: "api",
 			members: "db:5432/postgres,standby:5432/postgres,redis:6379/redis", want: "[api postgres* redis*] [postgres redis]",
 		},
