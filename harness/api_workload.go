@@ -86,8 +86,11 @@ type Workload struct {
 	Name string
 	Doc  string // one line
 	// Datatype says what each key holds: "register", "list", "set", "counter", "queue", "lock", "fenced-lock" or "log". It decides which
-	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data.
+	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data, and
+	// "requests" if the workload sends only those of an [Application].
 	Datatype string
+	// WritesOnce is true if each register gets only one write, which may therefore create an object with an ID of the server's choice.
+	WritesOnce bool
 	// New returns new generators: one for the load, which never ends, and one for the final reads after the cluster has
 	// recovered, which does. The second may be nil. A final read that fails may be made again, by another worker. See also
 	// [Load].IsOver.

@@ -19,6 +19,7 @@ func RegisterOnce() harness.Workload {
 	w.Name = "register-once"
 	w.Doc = "write each register once, then read and compare-and-set it, which exposes every lost write"
 	w.New, w.Accepts = newRegisterOnce, accepts[RegisterClient](w.Name)
+	w.WritesOnce = true
 	return w
 }
 

@@ -14,9 +14,10 @@ import (
 func Requests() harness.Workload {
 	const name = "requests"
 	return harness.Workload{
-		Name: name,
-		Doc:  "send only an application's named requests, without checking their data",
-		New:  func(harness.Load) (calls, final harness.Generator) { return gen.Of(), nil },
+		Name:     name,
+		Doc:      "send only an application's named requests, without checking their data",
+		Datatype: name,
+		New:      func(harness.Load) (calls, final harness.Generator) { return gen.Of(), nil },
 		Invoke: func(_ context.Context, _ harness.Client, call harness.Call) (harness.Result, error) {
 			return harness.Result{}, badCall(name, call)
 		},

@@ -132,7 +132,7 @@ func (cl *Clients) useTemplates(spec *nodes.Spec, event func(harness.Event)) {
 	spec.Ready = func(ctx context.Context, n *nodes.Node) error {
 		c := cl.newTemplateClient(n)
 		defer func() { _ = c.Close() }()
-		if n.Cluster().Workload().Name == template.RequestsWorkload || cl.hasOnlyNamedCalls() {
+		if n.Cluster().Workload().Datatype == template.OnlyRequests || cl.hasOnlyNamedCalls() {
 			return c.requester.ping(ctx)
 		}
 		if err := cl.respondsTo(ctx, n, c); err != nil || cl.protocol.Name != string(template.Redis) {

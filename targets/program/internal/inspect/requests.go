@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
 	"github.com/capsize-dev/capsize/targets/program/internal/discover"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // requests say how clients talk to the servers, for a plan that does not.
@@ -84,7 +85,8 @@ func (r *requestSearch) steps() []step {
 
 // needsDatatype reports whether a plan has keys that mean nothing for named calls.
 func needsDatatype(p plans.Plan) bool {
-	return p.Workload != "" && p.Workload != "requests" || p.Promises != "" || p.EmptyIf != ""
+	isOfRequests := p.ResolvedWorkload != nil && p.ResolvedWorkload.Datatype == template.OnlyRequests
+	return p.Workload != "" && !isOfRequests || p.Promises != "" || p.EmptyIf != ""
 }
 
 // apiTimeout is how long a server may take to serve a request, once it listens.

@@ -11,9 +11,6 @@ import (
 // IDPlaceholder stands for the ID that the write of a register has returned.
 const IDPlaceholder = "id"
 
-// writeOnceWorkload is the only workload for such registers, because a second write would create another object.
-const writeOnceWorkload = "register-once"
-
 // findIDSource sets the IDSource of a register's write, if the plan shows that the server assigns IDs.
 func (c *Calls) findIDSource(setsUpKeys bool) error {
 	i := slices.IndexFunc(c.all, func(call Call) bool { return call.Name() == "register.write" })

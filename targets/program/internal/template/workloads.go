@@ -11,14 +11,14 @@ import (
 // FencedLock is the datatype of a lock whose acquire returns a token. It uses the templates of a lock.
 const FencedLock = "fenced-lock"
 
-// RequestsWorkload is the workload that sends only named calls.
-const RequestsWorkload = "requests"
+// OnlyRequests is the datatype, and the name, of the workload that sends only named calls.
+const OnlyRequests = "requests"
 
 // recommended has a workload for each smallest set of templates that can test a datatype, in the order of preference. Templates do not
 // show whether a queue is ordered or a lock has tokens, so it has the workloads that demand less.
 var recommended = []harness.Workload{
 	{Name: "register", Datatype: "register", Kinds: []string{"read", "write"}},
-	{Name: writeOnceWorkload, Datatype: "register", Kinds: []string{"read", "write"}},
+	{Name: "register-once", Datatype: "register", WritesOnce: true, Kinds: []string{"read", "write"}},
 	{Name: "append", Datatype: "list", Kinds: []string{"append", "read"}},
 	{Name: "set", Datatype: "set", Kinds: []string{"add", "read"}},
 	{Name: "member-set", Datatype: "set", Kinds: []string{"add", "remove", "contains"}},
@@ -40,22 +40,22 @@ func Recommendation(name string) *harness.Workload {
 func (c *Calls) Recommended() []string {
 	var names []string
 	for _, w := range recommended {
-		if c.Serves(w) && (w.Name != writeOnceWorkload || c.AssignsIDs()) {
+		if c.Serves(w) && (!w.WritesOnce || c.AssignsIDs()) {
 			names = append(names, w.Name)
 		}
 	}
 	if len(c.Named()) > 0 {
-		names = append(names, RequestsWorkload)
+		names = append(names, OnlyRequests)
 	}
 	return names
 }
 
 // Serves reports whether each operation that a workload needs has a template of the workload's datatype.
 func (c *Calls) Serves(w harness.Workload) bool {
-	if w.Name == RequestsWorkload {
+	if w.Datatype == OnlyRequests {
 		return len(c.Named()) > 0
 	}
-	if w.Datatype == "" || w.Datatype == "register" && c.AssignsIDs() && w.Name != writeOnceWorkload {
+	if w.Datatype == "" || w.Datatype == "register" && c.AssignsIDs() && !w.WritesOnce {
 		return false
 	}
 	for _, f := range required(w) {
