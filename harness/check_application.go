@@ -10,14 +10,14 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// judgeApplication notes what limited the test of an [Application], and what was excused.
-func (res *Results) judgeApplication(rec Recorded) {
+// noteApplication says what limited the test of an [Application], and what was excused.
+func (res *Results) noteApplication(rec Recorded) {
 	if rec.Info.Application == nil {
 		return
 	}
 	res.noteRateLimit(rec.History)
 	res.noteCuredExits(rec)
-	if rec.Info.Runtime == VirtualRuntime && len(rec.History.Strikes) > 0 {
+	if rec.Info.Runtime == VirtualRuntime && len(rec.History.Strikes) > 0 && res.Verdict != Invalid {
 		res.Notes = append(res.Notes, "simulation cannot show an overload of the CPU; "+
 			res.advise("to test that, use %s", remedy.Set("runtime", rec.Info.RealRuntime())))
 	}

@@ -58,7 +58,6 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	res.judgeTiming(rec, baseline)
 	res.judgeOutages(rec)
 	res.judgeRecovery(rec)
-	res.judgeApplication(rec)
 	res.judgeSpread(rec)
 	res.judgeInvariants(rec)
 	res.Missed = res.missed()
@@ -77,6 +76,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	// 6. Combine all of that into the verdict.
 	res.decide()
 	res.noteDoubtedRejections()
+	res.noteApplication(rec)
 	res.noteUncheckedPromises(rec)
 	res.noteStaleCache(rec)
 	res.noteFinalWait(rec)

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
@@ -11,6 +12,18 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
+
+// RecoveryUnderLoad says how the recovery of an [Application] was tested. Times are relative to [RunInfo].Origin.
+type RecoveryUnderLoad struct {
+	// Timeout is how soon after a heal the application had to recover.
+	Timeout time.Duration `json:"timeout_ns"`
+	// ShowsWork is true if the workload's reads show which writes have been applied.
+	ShowsWork bool `json:"shows_work,omitempty"`
+	// Relieved is when the load was reduced to one request at a time, because the application had not recovered. It is 0 otherwise.
+	Relieved time.Duration `json:"relieved_ns,omitempty"`
+	// Resumed is when the load resumed after that, to show whether the application can sustain it without a fault. It is 0 if it did not.
+	Resumed time.Duration `json:"resumed_ns,omitempty"`
+}
 
 // An application that stays down has the finding [noRecovery]. These are the names of the other ways in which it can fail to recover.
 const (
@@ -165,10 +178,15 @@ func (a assessment) example() []history.Pair {
 	return recovery.WorkIn(a.period.Ops).FirstMiss
 }
 
-// withdrawLosses removes the findings about writes that the final reads lack. They may still be waiting for the stalled worker.
+// withdrawLosses removes the findings about writes that the final reads lack. They may still be waiting for the stalled worker. The
+// stale reads that the promises allow go with them.
 func (res *Results) withdrawLosses() {
 	before := len(res.Findings)
-	res.Findings = slices.DeleteFunc(res.Findings, func(f Finding) bool { return f.Breaks([]Guarantee{Durable, Converges}) != "" })
+	res.Findings = slices.DeleteFunc(res.Findings, func(f Finding) bool {
+		isStale := f.Name == StaleRead || f.Guarantee == ReadYourWrites
+		isAllowed := f.Breaks(slices.Concat(res.Promises, res.Require.Guarantees)) == ""
+		return isStale && isAllowed || f.Breaks([]Guarantee{Durable, Converges}) != ""
+	})
 	if len(res.Findings) < before {
 		res.Notes = append(res.Notes, "the final reads lack acknowledged writes, which may be lost or may still be waiting to be applied")
 	}

@@ -258,7 +258,7 @@ func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
 		c.change(&rec)
 
 		var res Results
-		res.judgeApplication(rec)
+		res.noteApplication(rec)
 		if found := crashes(rec); (len(found) == 1) != c.isCrash || len(found)+len(res.Notes) != 1 {
 			t.Errorf("an exit %s: findings %+v, notes %q", name, found, res.Notes)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // tuningOf describes each tuning parameter of a run: "election=200ms (election timeout)". Runs of earlier releases did
@@ -23,10 +24,10 @@ func tuningOf(info harness.RunInfo) []string {
 	return all
 }
 
-// tuningText is the sentence about a run's tuning parameters, or "" if it has none.
+// tuningText is the sentence about a run's tuning parameters, or "" if it has only its defaults.
 func tuningText(info harness.RunInfo) string {
 	switch text := strings.Join(tuningOf(info), ", "); {
-	case text == "":
+	case text == "", info.Application != nil && info.Tuning.String() == replay.OrderedJournal:
 		return ""
 	case info.Runtime == harness.VirtualRuntime:
 		return "Simulation parameters (--tuning): " + text
