@@ -19,6 +19,7 @@ type assessment struct {
 	// lacksWork is true if writes used to become visible, and the recent ones have not. stalledWrites is 0 unless that is certain.
 	lacksWork     bool
 	stalledWrites int
+	hasBacklog    bool // which does not keep it from being healthy
 }
 
 type streamOutage struct {
@@ -32,7 +33,7 @@ func (a assessment) hasFailed() bool { return len(a.outages) > 0 || a.stalledWri
 
 // assess examines a period of a history.
 func assess(all []history.Pair, period recovery.Period, info *RunInfo) assessment {
-	a := assessment{period: period}
+	a := assessment{period: period, hasBacklog: period.HasBacklog()}
 	nodes := info.ServingNodes()
 	for _, f := range info.Kinds {
 		for _, node := range nodes[:min(len(nodes), info.Concurrency)] {

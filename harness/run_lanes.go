@@ -221,7 +221,7 @@ func (l *lanes) victims() map[string]int {
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 	var awaitReaction awaitReaction
 	if s.Paced {
-		awaitReaction = l.pacer.beforeFault(ctx)
+		awaitReaction = l.pacer.beforeFault(ctx, s)
 	}
 	injection, began, err := l.inject(ctx, id, s, event.node)
 	now := time.Since(l.origin)

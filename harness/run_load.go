@@ -30,7 +30,7 @@ type load struct {
 	writes   *latestWrites // nil after the load
 	pacer    *clusterPacer // nil after the load, or if the run has none
 	arrivals *arrivals     // nil if the workers have timetables, or no rate
-	relief   *relief       // nil except in the load of an application
+	gate     *gate         // nil except in the load of an application
 
 	origin time.Time // time 0 of the history
 
@@ -251,13 +251,8 @@ func (l *load) timed() bool { return l.test.Rate > 0 && l.stage == loadStage }
 
 // next waits until the next call is due and returns it. It returns false if there is none.
 func (l *load) next(w *worker) (Call, bool) {
-	if !l.awaitTurn(w) {
+	if !l.awaitTurn(w) || l.gate != nil && !l.passGate(w) {
 		return Call{}, false
-	}
-	for l.relief != nil && !l.relief.admit(w) {
-		if !l.sleep(backoff(w.rng)) || !l.awaitTurn(w) {
-			return Call{}, false
-		}
 	}
 	select {
 	case <-l.stop:
@@ -301,8 +296,8 @@ func (l *load) observe(w *worker, completion history.Op) {
 	if !wasServed(completion) {
 		l.hadFailures.Store(true)
 	}
-	if l.relief != nil {
-		l.relief.release(w)
+	if l.gate != nil {
+		l.gate.release(w)
 	}
 	if l.writes != nil {
 		l.writes.add(completion, w.current.Value)

@@ -38,7 +38,7 @@ type pacer interface {
 	// awaitRest waits until all nodes are ready and serve their clients. It returns an error if they do not in time.
 	awaitRest(load context.Context) error
 	// beforeFault is called just before an injection.
-	beforeFault(context.Context) awaitReaction
+	beforeFault(context.Context, Strike) awaitReaction
 }
 
 // awaitReaction waits until a fault can be healed, or until the deadline of ctx.
@@ -174,7 +174,7 @@ func (l *lanes) awaitRestOrRecord(load context.Context, kind EventKind) bool {
 	return err == nil
 }
 
-func (p *clusterPacer) beforeFault(ctx context.Context) awaitReaction {
+func (p *clusterPacer) beforeFault(ctx context.Context, _ Strike) awaitReaction {
 	leaders := p.leaders(ctx)
 	old := p.events.count()
 	return func(ctx context.Context, injection Injection) { p.awaitReaction(ctx, injection, leaders, old) }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -18,6 +19,10 @@ const (
 	minTimeoutUnderLoad = time.Minute
 	// reliefTimeouts is how many timeouts a relieved application gets. Retries can build up more than a second of work each second.
 	reliefTimeouts = 2
+	// backlogTimeout is how long the next fault waits for an application that has recovered but is still catching up.
+	backlogTimeout = 15 * time.Second
+	// lull is long enough for quick jobs to finish, and short enough for a power loss to still find unsynced writes.
+	lull = 250 * time.Millisecond
 	// monitorInterval is how often a [loadMonitor] reads the history.
 	monitorInterval = 250 * time.Millisecond
 )
@@ -26,6 +31,8 @@ const (
 type loadMonitor struct {
 	run  *run
 	load *load
+
+	isAlwaysBehind atomic.Bool // the application had a backlog before the first fault
 
 	mu       sync.Mutex // guards the follower and the history that it returns
 	follower *history.Follower
@@ -37,7 +44,7 @@ func (r *run) newLoadMonitor(l *load, recorded *os.File) *loadMonitor {
 		Timeout:   max(minTimeoutUnderLoad, r.recoveryTimeout().Round(time.Second)) + 2*AboutOf(r.test.Target).Failover,
 		ShowsWork: slices.Contains([]string{"register", "list", "set"}, r.test.Workload.Datatype),
 	}
-	l.relief = &relief{}
+	l.gate = &gate{}
 	if r.hasArrivals() {
 		l.arrivals = newArrivals(min(len(r.serving), r.test.Concurrency))
 		for _, w := range l.workers {
@@ -94,24 +101,46 @@ func (m *loadMonitor) awaitRest(ctx context.Context) error {
 	switch a := m.awaitHealth(ctx, healed, timeout); {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case a.isHealthy() && healed == 0:
+		m.isAlwaysBehind.Store(a.hasBacklog)
 	case a.isHealthy():
+		m.awaitCatchUp(ctx, healed)
 	case healed == 0 || a.hasFailed():
 		return errNotRecovered
 	}
 	return notReady
 }
 
-// beforeFault returns a wait that outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active.
-func (m *loadMonitor) beforeFault(context.Context) awaitReaction {
+// awaitCatchUp lets a backlog drain, so that the grid does not blame it on the next fault.
+func (m *loadMonitor) awaitCatchUp(ctx context.Context, healed time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, backlogTimeout)
+	defer cancel()
+	for !m.isAlwaysBehind.Load() && m.assess(healed).hasBacklog {
+		if !Wait(ctx, monitorInterval) {
+			return
+		}
+	}
+}
+
+// beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where only it can notice that
+// the connection is dead. The short crashes interrupt work in progress.
+//
+// The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active.
+func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
+	if s.For >= pacing.LongOutage && history.InferEffects(s.Fault.Name()).Restarts {
+		m.load.gate.holdFor(lull + time.Second) // the injection takes time too, and may fail
+		Wait(ctx, lull)
+	}
+
 	return func(ctx context.Context, injection Injection) {
+		m.load.gate.holdFor(0)
 		injected := m.now()
-		end, _ := ctx.Deadline()
 		hasPeers := func(node string) bool { return len(m.run.info.Roles.Of(node).Nodes) > 1 }
 		if slices.ContainsFunc(injection.Nodes, hasPeers) && Wait(ctx, pacing.LongOutage+pacing.Observation) {
 			m.awaitHealth(ctx, injected, never)
 			return
 		}
-		Wait(ctx, time.Until(end))
+		<-ctx.Done()
 	}
 }
 
@@ -135,7 +164,7 @@ func (m *loadMonitor) conclude(ctx context.Context) {
 
 	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", reliefTimeouts*test.Timeout)
 	test.Relieved = a.period.To
-	m.load.relief.set(true)
+	m.load.gate.setRelieved(true)
 	r.isServing = m.awaitHealth(ctx, test.Relieved, reliefTimeouts*test.Timeout).isHealthy()
 	if !r.isServing {
 		return
@@ -143,7 +172,7 @@ func (m *loadMonitor) conclude(ctx context.Context) {
 
 	r.watcher.phase(PhaseHeal, "recovered; testing the same load without a fault", test.Timeout)
 	test.Resumed = m.now()
-	m.load.relief.set(false)
+	m.load.gate.setRelieved(false)
 	Wait(ctx, test.Timeout)
 }
 

@@ -264,3 +264,30 @@ func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
 		}
 	}
 }
+
+// crashFault has the name of a fault that restarts its node.
+type crashFault struct{ fakeFault }
+
+func (crashFault) Name() string { return "kill:db" }
+
+func TestALongCrashFindsTheApplicationIdle(t *testing.T) {
+	test := modelTest(t, &modelApplication{respond: queueAfterFault(func(time.Duration) time.Duration { return 30 * time.Millisecond })})
+	crash := crashFault{fakeFault{node: "db"}}
+	test.Nemesis = []Nemesis{script{{For: 11 * sec, Fault: crash, Paced: true}, {For: 12 * sec, Fault: crash, Paced: true}}}
+	res, err := inBubble(t, test)
+	if err != nil || res.Verdict != Valid || res.NotMade > 0 {
+		t.Fatalf("%s: %s, %d requests skipped, error %v", res.Verdict, res.Reason, res.NotMade, err)
+	}
+
+	h := res.Recorded.History
+	for i, wantsLull := range []bool{false, true} {
+		began := h.Strikes[i].Began
+		isRecent := func(p history.Pair) bool { return p.Call > began-lull && p.Call < began }
+		if slices.ContainsFunc(h.Pairs, isRecent) == wantsLull {
+			t.Errorf("fault %d: a lull is wanted: %t", i, wantsLull)
+		}
+		if slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.Call < began-2*sec && p.Return > began }) {
+			t.Errorf("fault %d began before the backlog had drained", i)
+		}
+	}
+}

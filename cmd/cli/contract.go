@@ -64,7 +64,7 @@ Exit codes:
 		},
 	}
 	planflags.BindServer(c.Flags(), &p, "workload", "nodes", "op_timeout", "start_timeout")
-	c.Flags().Lookup("start-timeout").Usage = "how long to wait for the server to respond to its first request (default 20s)"
+	c.Flags().Lookup("start-timeout").Usage = "how long to wait for the server to respond to its first request (default 20s; 2m for an application)"
 	return c
 }
 

@@ -108,3 +108,11 @@ func (p Period) StalledWrites() int {
 	}
 	return work.Missed
 }
+
+// HasBacklog reports whether a request has been waiting for a second at the end of the period, or the writes of that second were all missed.
+func (p Period) HasBacklog() bool {
+	latest := p.Last(time.Second)
+	isWaiting := func(op history.Pair) bool { return op.Call < latest.From && (op.End < 0 || op.Return > p.To) }
+	work := WorkIn(latest.Ops)
+	return slices.ContainsFunc(p.Ops, isWaiting) || work.Seen == 0 && work.Missed > 0
+}

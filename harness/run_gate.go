@@ -1,0 +1,76 @@
+package harness
+
+import (
+	"sync"
+	"time"
+)
+
+// reliefInterval is the pause between the calls of a relieved load.
+const reliefInterval = 250 * time.Millisecond
+
+// gate lets a [loadMonitor] delay the calls of a load, or reduce them to one at a time. It is safe for concurrent use.
+type gate struct {
+	mu        sync.Mutex
+	heldUntil time.Time
+
+	isRelieved bool
+	caller     *worker // of a relieved load; nil between its calls
+	next       time.Time
+}
+
+func (g *gate) holdFor(d time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.heldUntil = time.Now().Add(d)
+}
+
+func (g *gate) isHeld() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return time.Now().Before(g.heldUntil)
+}
+
+func (g *gate) setRelieved(isRelieved bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.isRelieved = isRelieved
+}
+
+// admit reports whether a worker may make its call, instead of skipping it.
+func (g *gate) admit(w *worker) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.isRelieved {
+		return true
+	}
+	if g.caller != nil || time.Now().Before(g.next) {
+		return false
+	}
+	g.caller = w
+	return true
+}
+
+// release is called when a worker's call has completed.
+func (g *gate) release(w *worker) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.caller == w {
+		g.caller = nil
+		g.next = time.Now().Add(reliefInterval)
+	}
+}
+
+// passGate waits until the gate lets a worker make a call. It returns false if the load stops first.
+func (l *load) passGate(w *worker) bool {
+	for l.gate.isHeld() {
+		if !l.sleep(backoff(w.rng)) {
+			return false
+		}
+	}
+	for !l.gate.admit(w) {
+		if !l.sleep(backoff(w.rng)) || !l.awaitTurn(w) {
+			return false
+		}
+	}
+	return true
+}
