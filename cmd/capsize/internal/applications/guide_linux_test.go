@@ -24,7 +24,7 @@ type guideStep struct {
 
 var guideSteps = []guideStep{
 	{pattern: "trusted compose.yaml"},
-	{pattern: `members api, db, worker .* home=GET / .* ✓ VALID shop: .* db .* ■ hung .* worker \(untested\) pause, kill ✓ served`},
+	{pattern: `members api, db, worker .* home=GET / .* ✓ VALID shop: no violations .* db .* ■ hung .* worker \(untested\) pause, kill ✓ served`},
 	{pattern: "trusted plan.yaml"},
 	{
 		exit: exitcode.Violation, inContainers: true,
@@ -32,7 +32,7 @@ var guideSteps = []guideStep{
 			`failed service fault browse order api .* db .* ■ hung .* worker .* \[✓ served\] ○ pending`,
 	},
 	{pattern: "patching file app/worker.py patching file db/schema.sql"},
-	{pattern: "✓ VALID shop:"},
+	{pattern: `✓ VALID shop: no violations .* browse survives worker .* checks ✓ "no order ships twice" passed`},
 }
 
 func (s guideStep) matches(output string) bool {
