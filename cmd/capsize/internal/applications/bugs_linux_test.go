@@ -94,8 +94,10 @@ func TestTheDefaultsFindThePublishedBugsOfJobQueues(t *testing.T) {
 		{library: "celery", version: "5.7.0"},
 		// The worker exits while Redis is down.
 		{library: "rq", version: "1.7.0", variables: "RESTART=no", findings: []string{"crash"}},
-		{library: "rq", version: "1.7.0", note: "restart policy"},
-		{library: "rq", version: "1.8.0"},
+		{library: "rq", version: "1.7.0", variables: "KEEPALIVE=1", note: "restart policy"},
+		// The worker reconnects, but it too waits on a half-open connection.
+		{library: "rq", version: "1.8.0", findings: []string{"stalled work"}},
+		{library: "rq", version: "1.8.0", variables: "KEEPALIVE=1"},
 	} {
 		t.Run(strings.TrimSpace(c.library+"@"+c.version+" "+c.variables), func(t *testing.T) {
 			t.Parallel()
