@@ -69,6 +69,9 @@ func (l launcher) repeat(ctx context.Context, first *pass) error {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
+	if l.test.Watch != nil {
+		l.test.Watch(harness.Status{Run: l.folder.ID(), Phase: harness.PhaseCheck})
+	}
 	again := l
 	again.folder = store.Folder{Dir: dir}
 	again.failFast = l.test.FailFast

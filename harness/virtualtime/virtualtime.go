@@ -50,7 +50,8 @@ type Child struct {
 const attempts = 50
 
 // Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
-// only how much of the load was recorded. A run with a finding after a power loss is replayed once: see [harness.JournalReplay].
+// only how much of the load was recorded, and when a repeat begins.
+// A run with a finding after a power loss is replayed once: see [harness.JournalReplay].
 // A violation of supervised programs is repeated once: see [harness.RunInfo].Divergence.
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
 	l, err := newLauncher(ctx, test, child)

@@ -206,6 +206,9 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 // startupExit returns the error for a process that has exited. It includes a message that a stack or a usage text has pushed out of view.
 func (n *Node) startupExit(ctx context.Context, p process, state State) error {
 	err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, state.exitReason(true))
+	if n.container() != nil && n.cluster.hasStarted.Load() { // it may have run for a long time
+		err = fmt.Errorf("%s has exited: %s", n.name, state.exitReason(true))
+	}
 	tail := n.cluster.logTail(ctx, p.id)
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)

@@ -49,6 +49,9 @@ func (l loadTime) progress(done, took time.Duration) runner.Progress {
 		all = l.round
 	}
 	p := runner.Progress{Done: harness.HowLong(done.Truncate(time.Second)) + " of " + l.String(), Share: min(1, done.Seconds()/all.Seconds())}
+	if l.isOneRound && done > all { // the estimate leaves out slow recoveries
+		p.Done = harness.HowLong(done.Truncate(time.Second))
+	}
 	if done > 0 && done <= all {
 		p.Left = runner.TimeLeft(time.Duration(float64(took)/p.Share) - took)
 	}

@@ -27,7 +27,11 @@ func (v *LiveView) FollowCheck(ctx context.Context, ops int, limit time.Duration
 func (v *LiveView) followVirtual(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
 	ctx, checked := watchCheck(ctx)
 	var simulated atomic.Int64
-	test.Watch = func(s harness.Status) { simulated.Store(int64(s.Elapsed)) }
+	var isRepeating atomic.Bool
+	test.Watch = func(s harness.Status) {
+		simulated.Store(int64(s.Elapsed))
+		isRepeating.Store(s.Phase == harness.PhaseCheck)
+	}
 	began := time.Now()
 	load := loadTimeOf(*test)
 	if load.isOneRound {
@@ -37,6 +41,9 @@ func (v *LiveView) followVirtual(ctx context.Context, test *harness.Test) (_ con
 		fmt.Fprintln(v, warning)
 	}
 	return ctx, v.Follow(func() runner.Progress {
+		if isRepeating.Load() {
+			return runner.Progress{Done: "repeating the run, to confirm that it is deterministic"}
+		}
 		s, done := checked(), time.Duration(simulated.Load())
 		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= load.limit {
 			return checkProgress(s)
