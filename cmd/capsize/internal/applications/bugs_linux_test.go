@@ -106,6 +106,9 @@ func TestTheDefaultsFindThePublishedBugsOfJobQueues(t *testing.T) {
 			const install = "python3 -m pip install --quiet --no-deps --no-compile --python-version 3.13 --only-binary :all: --target packages"
 			p.run(fmt.Sprintf("%s --requirement %s/%s.txt", install, c.library, c.version), 0)
 
+			if c.findings == nil {
+				p.run("cp until.yaml capsize.yaml", 0)
+			}
 			p.expect("LIBRARY="+c.library+" "+c.variables, c.findings...)
 			if notes := p.latestResults().Notes; !strings.Contains(strings.Join(notes, "\n"), c.note) {
 				t.Errorf("the notes are %q, want one with %q", notes, c.note)
