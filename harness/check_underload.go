@@ -104,7 +104,7 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 	case wasRelieved && test.Resumed > 0:
 		f.Name = noRecoveryUnderLoad
 		f.Summary = fmt.Sprintf("the application recovered only when the load stopped: %s, %s", period.howLate(), symptom)
-		f.Explanation += fmt.Sprintf(" With one request at a time, it recovered within %s, and it then sustained the full load. "+
+		f.Explanation += fmt.Sprintf(" With one request at a time, the application recovered within %s, and then sustained the full load. "+
 			"Look for retries without a limit, and for work on requests whose client has given up.", HowLong(test.Resumed-test.Relieved))
 		control := assess(rec.History.Pairs, recovery.Between(rec.History.Pairs, test.Resumed, rec.Info.LastLoadTime()), &rec.Info)
 		if !control.isHealthy() {
@@ -118,7 +118,7 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 		f.Summary = fmt.Sprintf("the application stayed down: %s, %s", period.howLate(), symptom)
 	}
 	if wasRelieved && test.Resumed == 0 {
-		f.Explanation += fmt.Sprintf(" It did not recover in another %s with one request at a time.", HowLong(rec.Info.LastLoadTime()-test.Relieved))
+		f.Explanation += fmt.Sprintf(" The application did not recover in another %s with one request at a time.", HowLong(rec.Info.LastLoadTime()-test.Relieved))
 		l.isFinal = true
 	}
 	if wasRelieved && a.stalledWrites > 0 && (test.Resumed == 0 || l.doubt != "") {
@@ -164,15 +164,18 @@ func (a assessment) extent() string {
 	for _, o := range a.outages {
 		streams = append(streams, o.F+" on "+o.Node)
 	}
-	return prose.And(streams) + " did not recover."
+	return "The failure affected " + prose.And(streams) + "."
 }
 
 // example returns the earliest operations that show a failure, because they are closest to its cause.
 func (a assessment) example() []history.Pair {
 	if len(a.outages) > 0 {
 		samples, _ := a.period.Samples(a.outages[0].Stream)
-		if failures := samples.Failures(); len(failures) > 0 {
-			return []history.Pair{*failures[0]}
+		isStalled := a.onlyLacksWork()
+		for _, failure := range samples.Failures() {
+			if failure.Pending || !isStalled {
+				return []history.Pair{*failure}
+			}
 		}
 	}
 	return recovery.WorkIn(a.period.Ops).FirstMiss

@@ -128,6 +128,7 @@ func (m *loadMonitor) awaitCatchUp(ctx context.Context, healed time.Duration) {
 // The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active.
 func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 	if s.For >= pacing.LongOutage && history.InferEffects(s.Fault.Name()).Restarts {
+		Wait(ctx, pacing.MinRest)               // for the last second of a backlog
 		m.load.gate.holdFor(lull + time.Second) // the injection takes time too, and may fail
 		Wait(ctx, lull)
 	}
