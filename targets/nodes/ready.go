@@ -207,7 +207,7 @@ func (n *Node) checkCrashed(ctx context.Context) error {
 func (n *Node) startupExit(ctx context.Context, p process, state State) error {
 	err := fmt.Errorf("process %s on %s exited during startup: %s", p.name, n.name, state.exitReason(true))
 	if n.container() != nil && n.cluster.hasStarted.Load() { // it may have run for a long time
-		err = fmt.Errorf("%s has exited: %s", n.name, state.exitReason(true))
+		err = fmt.Errorf("%s exited unexpectedly: %s", n.name, state.exitReason(true))
 	}
 	tail := n.cluster.logTail(ctx, p.id)
 
