@@ -7,6 +7,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
+// minPageSize is 2 because a collection that keeps only one element has lost the others.
+const minPageSize = 2
+
 // readsWereWhole is the [CoverageRule] without which a missing element may only be on another page.
 const readsWereWhole = "no read was cut off by pagination"
 

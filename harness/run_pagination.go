@@ -13,8 +13,6 @@ import (
 const (
 	// assumedPageSize is the smallest common one. It applies if the reads could not be measured.
 	assumedPageSize = 10
-	// minPageSize is 2 because a collection that keeps only one element has lost the others.
-	minPageSize = 2
 
 	// The measurement writes probedElements to one key. If reads lack some, confirmingElements show whether the reads still grow.
 	probedElements     = 40
