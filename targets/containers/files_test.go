@@ -18,7 +18,10 @@ import (
 )
 
 // withVolumes is an image with a volume below the data directory and another one elsewhere. Its user is not root.
+//
+// The label keeps the tests from sharing intermediate images, which one test would remove while another is building on them.
 const withVolumes = `FROM postgres:17.11
+LABEL test=%q
 USER root
 RUN mkdir -p /data/store/db /srv/volume /usr/share/layer && echo initial >/data/store/db/file && \
 	chown -R 1234 /data/store/db /srv/volume /usr/share/layer && chmod 700 /data/store/db
@@ -31,7 +34,8 @@ func startWithVolumes(t *testing.T, env harness.Env) *nodes.Node {
 	t.Helper()
 	containerstest.Need(testtier.System(t))
 	spec := nodes.Spec{
-		Image: "capsize-test-" + strings.ToLower(strings.ReplaceAll(t.Name(), "/", "-")), Dockerfile: withVolumes, Data: "/data",
+		Image: "capsize-test-" + strings.ToLower(strings.ReplaceAll(t.Name(), "/", "-")), Data: "/data",
+		Dockerfile: fmt.Sprintf(withVolumes, t.Name()),
 		Processes: func(nodes.Member) []nodes.Process {
 			return []nodes.Process{{Name: "server", Command: []string{"sleep", "3600"}}}
 		},
