@@ -5,17 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness/history"
-)
-
-// An application may use a value as an idempotency key or in a unique column, so each source of values has its own range. A datatype's
-// calls count from 1. The numbers have eight digits, so that they fit a usual column for prices.
-const (
-	probeValueBase    = 40_000_000
-	requestValueBase  = 50_000_000
-	valuesPerContract = 10
+	"github.com/capsize-dev/capsize/internal/valuerange"
 )
 
 // forApplication returns the workload for one run of an application, which may be nil. It can invoke the application's requests, and
@@ -27,9 +19,8 @@ func (w Workload) forApplication(a *Application) Workload {
 	w.isForApplication = true
 	w.Invoke = a.invoker(w.Invoke)
 
-	if contractFrom := w.ContractFrom; w.Contract != nil && contractFrom != nil {
-		var used atomic.Int64
-		w.Contract = func(key string) []Clause { return contractFrom(key, probeValueBase+used.Add(valuesPerContract)) }
+	if w.Contract != nil && w.ContractFrom != nil {
+		w.Contract = valuerange.NewContracts(w.ContractFrom)
 	}
 	return w
 }
@@ -90,7 +81,7 @@ func withRequests(calls Generator, info *RunInfo) Generator {
 	if a == nil || len(a.Requests) == 0 {
 		return calls
 	}
-	mix := &requestMix{application: a, workload: calls, kinds: max(1, len(info.Kinds)-len(a.Requests)), value: requestValueBase}
+	mix := &requestMix{application: a, workload: calls, kinds: max(1, len(info.Kinds)-len(a.Requests)), value: valuerange.Requests}
 	if observer, observes := calls.(Observer); observes {
 		return observingMix{mix, observer}
 	}

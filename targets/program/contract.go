@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -15,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/valuerange"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
@@ -60,7 +60,9 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 	defer func() { err = secrets.Error(err) }()
 
 	if about.Application != nil {
-		test.Workload = withNewValues(test.Workload)
+		if from := test.Workload.ContractFrom; from != nil {
+			test.Workload.Contract = valuerange.NewContracts(from)
+		}
 		test.StartTimeout = cmp.Or(test.StartTimeout, applicationStartTimeout)
 	}
 	extraLine := make(chan error, 1) // it is reported once
@@ -98,16 +100,6 @@ func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult))
 
 // applicationStartTimeout allows for an application's dependencies and migrations.
 const applicationStartTimeout = 2 * time.Minute
-
-// withNewValues gives each contract of a workload other values, because an application may take a repeated value for a repeated request.
-func withNewValues(w harness.Workload) harness.Workload {
-	const valuesPerContract = 10
-	if from := w.ContractFrom; from != nil {
-		var base atomic.Int64
-		w.Contract = func(key string) []harness.Clause { return from(key, base.Add(valuesPerContract)) }
-	}
-	return w
-}
 
 // startForContract starts the cluster of a test. extraLine receives the error of a client that breaks its protocol.
 func startForContract(ctx context.Context, test harness.Test, extraLine chan<- error) (harness.Cluster, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/valuerange"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
@@ -20,17 +21,14 @@ import (
 // namedKeys is how many keys the named calls share. They are not those of a datatype, whose reads would then return unknown values.
 const namedKeys = 10
 
-// firstProbeValue is above the values of the load and of the contract check, and still fits a column of eight digits.
-const firstProbeValue = 60_000_000
-
 // probeValue returns a value that the cluster has not been sent.
-func (s *clusterState) probeValue() int64 { return firstProbeValue + s.probes.Add(1) }
+func (s *clusterState) probeValue() int64 { return valuerange.RequestProbes + s.probes.Add(1) }
 
 // Request implements [harness.RequestClient].
 func (c *templateClient) Request(ctx context.Context, name string, value int64) error {
 	// A hash keeps calls that take turns from having separate keys. The probes share a key, so that one finds what another has created.
 	var number uint32
-	if value < firstProbeValue {
+	if value < valuerange.RequestProbes {
 		number = crc32.ChecksumIEEE(fmt.Append(nil, value)) % namedKeys
 	}
 	_, err := c.carry(ctx, call{F: name, Key: fmt.Sprint("u", number), Value: value})
