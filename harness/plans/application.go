@@ -42,7 +42,8 @@ func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
 
 // withoutApplicationDefaults keeps those defaults from applying to the stored plan of a run that had no tuning.
 func (p Plan) withoutApplicationDefaults(text []byte) Plan {
-	if isStored(text) && p.IsCompose() && p.Runtime == harness.VirtualRuntime && len(p.Calls)+len(p.Client) > 0 {
+	mayBeApplication := p.IsCompose() && (p.Speaks == "http" || len(p.Calls)+len(p.Client) > 0)
+	if isStored(text) && mayBeApplication && p.Runtime == harness.VirtualRuntime {
 		p.Tuning = cmp.Or(p.Tuning, "none")
 	}
 	return p
