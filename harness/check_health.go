@@ -49,7 +49,7 @@ func assess(all []history.Pair, period recovery.Period, info *RunInfo) assessmen
 	}
 
 	earlier := recovery.Between(all, 0, min(period.From, info.UnderLoad.Timeout))
-	if info.UnderLoad.ShowsWork && !period.Works() && recovery.WorkIn(earlier.Ops).Seen > 0 {
+	if info.UnderLoad.ShowsWork && !period.Works() && len(recovery.WorkIn(earlier.Ops).Seen) > 0 {
 		a.lacksWork = true
 		a.stalledWrites = period.StalledWrites()
 	}

@@ -25,6 +25,17 @@ type RecoveryUnderLoad struct {
 	Resumed time.Duration `json:"resumed_ns,omitempty"`
 }
 
+// reliefTimeout is how long a relieved application gets. Retries can build up more than a second of work each second.
+func (t RecoveryUnderLoad) reliefTimeout() time.Duration { return 2 * t.Timeout }
+
+// plannedEnd returns until when the load had to continue after Relieved, to show why the application had not recovered.
+func (t RecoveryUnderLoad) plannedEnd() time.Duration {
+	if t.Resumed > 0 {
+		return t.Resumed + t.Timeout
+	}
+	return t.Relieved + t.reliefTimeout()
+}
+
 // An application that stays down has the finding [noRecovery]. These are the names of the other ways in which it can fail to recover.
 const (
 	noRecoveryUnderLoad = "no recovery under load"
@@ -101,6 +112,9 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s", loadOf(rec.Info), At(period.From), At(period.To), a.extent())
 
 	switch {
+	case wasRelieved && rec.Info.LastLoadTime() < test.plannedEnd():
+		f.Summary = fmt.Sprintf("the application had not recovered: %s, %s", period.howLate(), symptom)
+		l.doubt = "the run ended before it showed whether the fault or the load was the cause"
 	case wasRelieved && test.Resumed > 0:
 		f.Name = noRecoveryUnderLoad
 		f.Summary = fmt.Sprintf("the application recovered only when the load stopped: %s, %s", period.howLate(), symptom)
@@ -122,7 +136,7 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 		l.isFinal = true
 	}
 	if wasRelieved && a.stalledWrites > 0 && (test.Resumed == 0 || l.doubt != "") {
-		res.withdrawLosses()
+		res.withdrawLosses(rec.History)
 	}
 
 	f.show(a.example(), nil)
@@ -182,15 +196,18 @@ func (a assessment) example() []history.Pair {
 }
 
 // withdrawLosses removes the findings about writes that the final reads lack. They may still be waiting for the stalled worker. The
-// stale reads that the promises allow go with them.
-func (res *Results) withdrawLosses() {
-	before := len(res.Findings)
+// stale reads that the promises allow go with them. A finding stays if one of its writes had already been applied.
+func (res *Results) withdrawLosses(h history.History) {
+	isLoss := func(f Finding) bool { return f.Breaks([]Guarantee{Durable, Converges}) != "" }
+	if slices.ContainsFunc(res.Findings, isLoss) {
+		res.Notes = append(res.Notes, "the final reads lack acknowledged writes, which may be lost or may still be waiting to be applied")
+	}
+
+	seen := recovery.WorkIn(h.Pairs).Seen
+	wasApplied := func(index int) bool { return slices.Contains(seen, index) }
 	res.Findings = slices.DeleteFunc(res.Findings, func(f Finding) bool {
 		isStale := f.Name == StaleRead || f.Guarantee == ReadYourWrites
 		isAllowed := f.Breaks(slices.Concat(res.Promises, res.Require.Guarantees)) == ""
-		return isStale && isAllowed || f.Breaks([]Guarantee{Durable, Converges}) != ""
+		return isStale && isAllowed || isLoss(f) && !slices.ContainsFunc(f.Wrong, wasApplied)
 	})
-	if len(res.Findings) < before {
-		res.Notes = append(res.Notes, "the final reads lack acknowledged writes, which may be lost or may still be waiting to be applied")
-	}
 }

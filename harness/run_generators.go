@@ -9,18 +9,8 @@ func (r *run) newGenerators() (calls, final Generator) {
 	}
 	if r.info.Application != nil {
 		load.EveryNode = true // each node may have a cache of its own
-		load.Application = &ApplicationLoad{MaxElements: maxElements(r.info.LongestRead), Heals: r.countHeals}
+		load.Application = &ApplicationLoad{MaxElements: maxElements(r.info.LongestRead), Heals: func() int { return r.lanes.heals() }}
 	}
 	calls, final = r.test.Workload.New(load)
 	return withRequests(calls, &r.info), final
-}
-
-func (r *run) countHeals() int {
-	heals := 0
-	for _, s := range r.lanes.snapshot() {
-		if s.End > 0 {
-			heals++
-		}
-	}
-	return heals
 }

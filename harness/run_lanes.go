@@ -206,6 +206,18 @@ func (l *lanes) snapshot() []history.Strike {
 	return slices.Clone(l.strikes)
 }
 
+// heals counts the faults that have ended.
+func (l *lanes) heals() (count int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := range l.strikes {
+		if l.strikes[i].End > 0 {
+			count++
+		}
+	}
+	return count
+}
+
 // victims counts, for each node, the faults that have affected it.
 func (l *lanes) victims() map[string]int {
 	counts := map[string]int{}

@@ -17,8 +17,6 @@ import (
 const (
 	// minTimeoutUnderLoad allows for a backlog that drains slowly, and for the longest common delay between attempts to reconnect.
 	minTimeoutUnderLoad = time.Minute
-	// reliefTimeouts is how many timeouts a relieved application gets. Retries can build up more than a second of work each second.
-	reliefTimeouts = 2
 	// backlogTimeout is how long the next fault waits for an application that has recovered but is still catching up.
 	backlogTimeout = 15 * time.Second
 	// lull is long enough for quick jobs to finish, and short enough for a power loss to still find unsynced writes.
@@ -163,10 +161,10 @@ func (m *loadMonitor) conclude(ctx context.Context) {
 		return
 	}
 
-	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", reliefTimeouts*test.Timeout)
+	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", test.reliefTimeout())
 	test.Relieved = a.period.To
 	m.load.gate.setRelieved(true)
-	r.isServing = m.awaitHealth(ctx, test.Relieved, reliefTimeouts*test.Timeout).isHealthy()
+	r.isServing = m.awaitHealth(ctx, test.Relieved, test.reliefTimeout()).isHealthy()
 	if !r.isServing {
 		return
 	}

@@ -124,14 +124,15 @@ func queueAfterFault(cost func(backlog time.Duration) time.Duration) func(contex
 	}
 }
 
+func retriesWhenSlow(backlog time.Duration) time.Duration {
+	if backlog > sec {
+		return 80 * time.Millisecond
+	}
+	return 20 * time.Millisecond
+}
+
 func TestRecoveryUnderLoad(t *testing.T) {
 	isLate := func(r modelRequest) bool { return r.at > modelHeal }
-	retriesWhenSlow := func(backlog time.Duration) time.Duration {
-		if backlog > sec {
-			return 80 * time.Millisecond
-		}
-		return 20 * time.Millisecond
-	}
 	takes := func(d time.Duration) func(time.Duration) time.Duration {
 		return func(time.Duration) time.Duration { return d }
 	}
@@ -190,6 +191,44 @@ func TestRecoveryUnderLoad(t *testing.T) {
 				t.Errorf("findings: %+v", res.Findings)
 			}
 		})
+	}
+}
+
+func TestAnInterruptedExperimentAccusesNobody(t *testing.T) {
+	storm, err := inBubble(t, modelTest(t, &modelApplication{respond: queueAfterFault(retriesWhenSlow)}))
+	if err != nil || storm.Verdict != Invalid {
+		t.Fatalf("%s: %s, error %v", storm.Verdict, storm.Reason, err)
+	}
+
+	test := storm.Recorded.Info.UnderLoad
+	for name, c := range map[string]struct{ resumed, end time.Duration }{
+		"without the load":       {end: test.Relieved + sec},
+		"with the restored load": {resumed: test.Resumed, end: test.Resumed + 10*sec},
+	} {
+		rec := *storm.Recorded
+		rec.Info.UnderLoad.Resumed = c.resumed
+		rec.Info.ExtendedUntil = c.end
+		var res Results
+		res.judgeUnderLoad(rec)
+		if len(res.Findings) > 0 || len(res.Coverage) != 1 || !strings.Contains(res.Coverage[0].Detail, "the run ended before") {
+			t.Errorf("%s: findings %+v, coverage %+v", name, res.Findings, res.Coverage)
+		}
+	}
+}
+
+func TestStalledWorkDoesNotExplainTheLossOfAnAppliedWrite(t *testing.T) {
+	const applied, waiting = 0, 2
+	h := history.History{Pairs: []history.Pair{
+		{Index: applied, F: "add", Key: "k", Input: int64(1), Outcome: history.OK},
+		{Index: waiting, F: "add", Key: "k", Input: int64(2), Outcome: history.OK},
+		{Index: 4, F: "read", Key: "k", Output: []int64{1}, Outcome: history.OK},
+	}}
+	for write, want := range map[int]int{applied: 1, waiting: 0} {
+		res := Results{Findings: []Finding{{Guarantee: Durable, Wrong: []int{write}}}}
+		res.withdrawLosses(h)
+		if len(res.Findings) != want || len(res.Notes) != 1 {
+			t.Errorf("write %d: findings %+v, notes %q", write, res.Findings, res.Notes)
+		}
 	}
 }
 

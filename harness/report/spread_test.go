@@ -54,6 +54,7 @@ func TestTheGridFitsOnAScreen(t *testing.T) {
 	stuck.Rules = append(stuck.Rules, shop.When("order", 70, 99, shop.Fails))
 	down := stuck.Record(t)
 	down.Info.UnderLoad = harness.RecoveryUnderLoad{Timeout: 8 * time.Second, Relieved: 78 * time.Second}
+	down.Info.ExtendedUntil = 94 * time.Second
 	unnoticed := aShop("")
 	unnoticed.Rules = nil
 	unnoticed.Faults[0].Paced = true

@@ -87,7 +87,7 @@ func (c *column) addWork(cell *Cell, p period) {
 	const step = 100 * time.Millisecond
 	since := func(steps int) window { return window{p.to, p.to + time.Duration(steps)*step} }
 	all := int(p.quiet.length() / step)
-	needed := sort.Search(all, func(steps int) bool { return c.workIn(since(steps)).Seen > 0 })
+	needed := sort.Search(all, func(steps int) bool { return len(c.workIn(since(steps)).Seen) > 0 })
 	switch wasStalled := c.isWorkStalled(since(needed)); {
 	case wasStalled && needed == all:
 		cell.Recovery = c.noRecovery(p)
@@ -100,7 +100,7 @@ func (c *column) addWork(cell *Cell, p period) {
 // with windows of the same length before the first fault.
 func (c *column) isWorkStalled(w window) bool {
 	work := c.workIn(w)
-	if work.Missed <= work.Seen {
+	if work.Missed <= len(work.Seen) {
 		return false
 	}
 
@@ -109,9 +109,9 @@ func (c *column) isWorkStalled(w window) bool {
 	for to := c.calm.to; length > 0 && to >= length; to -= length {
 		before := c.workIn(window{to - length, to})
 		usual.count += before.Missed
-		usual.of += before.Missed + before.Seen
+		usual.of += before.Missed + len(before.Seen)
 	}
-	return usual.count < usual.of && fraction{work.Missed, work.Missed + work.Seen}.exceeds(usual)
+	return usual.count < usual.of && fraction{work.Missed, work.Missed + len(work.Seen)}.exceeds(usual)
 }
 
 func (c *column) workIn(w window) recovery.Work {

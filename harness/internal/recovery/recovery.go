@@ -97,13 +97,13 @@ func (p Period) Outage(s Stream) Samples {
 // Works reports whether recent writes have become visible. It is also true if there has been nothing to see for a while.
 func (p Period) Works() bool {
 	work := WorkIn(p.Last(max(sparseWait, p.Length()/2)).Ops)
-	return work.Seen > 0 || p.Length() >= sparseWait && WorkIn(p.Ops).Missed == 0
+	return len(work.Seen) > 0 || p.Length() >= sparseWait && WorkIn(p.Ops).Missed == 0
 }
 
 // StalledWrites returns how many writes of the second half of the period were missed, if they show that no work is done. Otherwise it is 0.
 func (p Period) StalledWrites() int {
 	work := WorkIn(p.Last(p.Length() / 2).Ops)
-	if work.Seen > 0 || work.Missed < enoughSamples {
+	if len(work.Seen) > 0 || work.Missed < enoughSamples {
 		return 0
 	}
 	return work.Missed
@@ -114,5 +114,5 @@ func (p Period) HasBacklog() bool {
 	latest := p.Last(time.Second)
 	isWaiting := func(op history.Pair) bool { return op.Call < latest.From && (op.End < 0 || op.Return > p.To) }
 	work := WorkIn(latest.Ops)
-	return slices.ContainsFunc(p.Ops, isWaiting) || work.Seen == 0 && work.Missed > 0
+	return slices.ContainsFunc(p.Ops, isWaiting) || len(work.Seen) == 0 && work.Missed > 0
 }

@@ -9,8 +9,8 @@ import (
 // Work says whether acknowledged writes became visible. That is the only sign of an application's background work in the history of a
 // datatype.
 type Work struct {
-	Seen   int // writes whose value a read returned
-	Missed int // other writes, whose key was read after their acknowledgement
+	Seen   []int // the Index of each write whose value a read returned
+	Missed int   // other writes, whose key was read after their acknowledgement
 	// FirstMiss is the earliest missed write, followed by the last read of its key.
 	FirstMiss []history.Pair
 }
@@ -34,7 +34,7 @@ func WorkIn(ops []history.Pair) Work {
 		switch {
 		case !isWrite:
 		case slices.ContainsFunc(reads[p.Key], func(read *history.Pair) bool { return returns(read, value) }):
-			work.Seen++
+			work.Seen = append(work.Seen, p.Index)
 		case slices.ContainsFunc(reads[p.Key], func(read *history.Pair) bool { return read.Call >= p.Return }):
 			work.Missed++
 			work.FirstMiss = append(work.FirstMiss[:0], *p, *reads[p.Key][0])
