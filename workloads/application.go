@@ -62,7 +62,11 @@ func (a *applicationCalls) Next(ask harness.Ask) (harness.Call, bool) {
 	return call, more
 }
 
-func (a *applicationCalls) Observe(_ int, call harness.Call, completion history.Op) {
+func (a *applicationCalls) Observe(worker int, call harness.Call, completion history.Op) {
+	if observer, observes := a.calls.(harness.Observer); observes {
+		observer.Observe(worker, call, completion)
+	}
+
 	value, isWrite := call.Value.(int64)
 	switch {
 	case completion.Type == history.Fail && completion.RateLimited && isWrite:

@@ -253,6 +253,38 @@ func TestPaginationHidesNoLoss(t *testing.T) {
 	}
 }
 
+func TestAHungWriteGetsARivalAfterItsLockHasExpired(t *testing.T) {
+	const page, expiry = 10, 10 * time.Second
+	o := new(outage)
+	pausing := func(ctx context.Context, node string, call harness.Call, serve serving) (harness.Result, error) {
+		if node == "n1" && o.isActive.Load() {
+			<-ctx.Done()
+			return harness.Result{}, ctx.Err()
+		}
+		return paginated(page, 0)(ctx, node, call, serve)
+	}
+	twoPauses := func(test *harness.Test, _ *harness.About) {
+		test.Schedule = [][]harness.Strike{{{At: 3 * time.Second, For: 12 * time.Second, Fault: o}, {At: 17 * time.Second, For: 12 * time.Second, Fault: o}}}
+		test.TimeLimit = 30 * time.Second
+		test.OpTimeout = time.Second
+		test.Concurrency = 60
+	}
+	run := runAgainst(t, workloads.Set(), pausing, application(), twoPauses)
+	run.expect(t, harness.Valid, "paginated")
+
+	h := run.Recorded.History
+	for _, pause := range h.Strikes {
+		first := slices.IndexFunc(h.Pairs, func(p history.Pair) bool { return p.Stores() && p.Outcome == history.Info && p.Call >= pause.Began })
+		hung := h.Pairs[first]
+		isRival := func(p history.Pair) bool {
+			return p.Stores() && p.Key == hung.Key && p.Outcome == history.OK && p.Call > hung.Call+expiry && p.Return < pause.End
+		}
+		if !slices.ContainsFunc(h.Pairs, isRival) {
+			t.Errorf("the write to %s at %s had no rival", hung.Key, hung.Call)
+		}
+	}
+}
+
 // cached returns a server that misses the invalidations during an outage. Only the nodes with a prefix use the cache.
 func cached(o *outage, lifetime time.Duration, prefix string) behavior {
 	type entry struct {

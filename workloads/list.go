@@ -53,7 +53,8 @@ func newSmallCollections(load harness.Load, f string) (calls, final harness.Gene
 		e.ring.refund(call.Key) // only elements fill a page
 		return call, more
 	})
-	return forApplication(load, e.ring, gen.Mix(gen.Func(e.add), reads)), finalReads(e.ring, load, 1, readKey)
+	calls = withRivals(load, e.ring, gen.Mix(gen.Func(e.add), reads))
+	return forApplication(load, e.ring, calls), finalReads(e.ring, load, 1, readKey)
 }
 
 // elementCalls is the state of calls that add unique numbers to a list, a set or a counter, and read it whole.

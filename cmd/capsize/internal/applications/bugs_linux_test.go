@@ -47,6 +47,7 @@ func TestTheDefaultsFindEachBugAndPassItsFix(t *testing.T) {
 		{"cache", []string{"lost write"}},
 		{"cron", []string{invariant.FindingName("no period is billed twice")}},
 		{"idempotency", []string{"duplicate", invariant.FindingName("no order is created twice")}},
+		{"lock", []string{"lost write"}},
 		{"outbox", []string{invariant.FindingName("every order is shipped")}},
 		{"payments", []string{invariant.FindingName("no order is charged twice")}},
 		{"timeout", []string{"read depends on tax"}},

@@ -1,0 +1,4 @@
+compose: compose.yaml
+calls:
+  set.add: 'POST /carts/{key} {"item": {value}}'
+  read: GET /carts/{key} -> .items
