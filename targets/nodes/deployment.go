@@ -39,6 +39,8 @@ type deployment struct {
 	unwatch    context.CancelFunc
 	stopping   sync.Once
 	stopErr    error
+
+	unjoinedRoles sync.Map // has the name of each role for which Spec.Rejoined has timed out
 }
 
 // newDeployment returns a deployment of which nothing has been created yet, and the job for its host.

@@ -1,6 +1,14 @@
 package nodes
 
-import "context"
+import (
+	"context"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+)
+
+// rejoinTimeout is about twice as long as Redis Sentinel needs to demote a former primary and copy the data to it.
+const rejoinTimeout = 30 * time.Second
 
 // AwaitReady is Recovered during the load. It compares the replicas only if their Spec allows that.
 func (d *deployment) AwaitReady(ctx context.Context) error {
@@ -15,5 +23,31 @@ func (d *deployment) AwaitReady(ctx context.Context) error {
 			return err
 		}
 	}
+
+	for _, c := range d.roles {
+		c.awaitRejoined(ctx)
+	}
 	return nil
+}
+
+// awaitRejoined waits for Spec.Rejoined. Some clusters need an operator for that, so it gives up for good after the first timeout.
+func (c *Cluster) awaitRejoined(ctx context.Context) {
+	if _, hasTimedOut := c.unjoinedRoles.Load(c.role); hasTimedOut || c.spec.Rejoined == nil {
+		return
+	}
+
+	began := time.Now()
+	for {
+		asking, cancel := context.WithTimeout(ctx, c.currentTimeout())
+		err := c.spec.Rejoined(asking, c)
+		cancel()
+		if err == nil || !harness.Wait(ctx, pollInterval(began)) {
+			return
+		}
+		if time.Since(began) >= rejoinTimeout {
+			c.unjoinedRoles.Store(c.role, nil)
+			c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, harness.HowLong(rejoinTimeout), err)
+			return
+		}
+	}
 }

@@ -114,7 +114,7 @@ func (t *composeTarget) opensItsPort(ctx context.Context, n *nodes.Node) error {
 	return err
 }
 
-// reportLeaders takes only the request for the leader from a datastore's protocol, so nothing is written beside the application's data.
+// reportLeaders takes only the requests about replication from a datastore's protocol, so nothing is written beside the application's data.
 func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) error {
 	first := t.choices.ListenerOf(role.Nodes[0])
 	protocol, err := leaderProtocol(first.Protocol)
@@ -139,7 +139,30 @@ func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) erro
 		name, err := own.Leader(ctx, n)
 		return strings.Fields(name), err
 	}
+
+	role.Spec.Rejoined = own.Current
+	if own.Form != nil { // Current would write to the tables that Form creates
+		role.Spec.Rejoined = followsOneLeader(own)
+	}
 	return nil
+}
+
+// followsOneLeader returns a [nodes.Spec].Rejoined that only asks each node for its leader.
+func followsOneLeader(spec nodes.Spec) func(context.Context, *nodes.Cluster) error {
+	return func(ctx context.Context, c *nodes.Cluster) error {
+		var first string
+		for _, n := range c.Members() {
+			leader, err := spec.Leader(ctx, n)
+			if err != nil {
+				return fmt.Errorf("%s: %w", n.Name(), err)
+			}
+			first = cmp.Or(first, leader)
+			if leader != first {
+				return fmt.Errorf("%s and %s are both primaries", first, leader)
+			}
+		}
+		return nil
+	}
 }
 
 // StarterPlan implements [starterplan.Source] from the project's files.

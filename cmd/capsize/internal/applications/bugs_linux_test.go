@@ -62,6 +62,19 @@ func TestTheDefaultsFindEachBugAndPassItsFix(t *testing.T) {
 	}
 }
 
+// A former primary accepts writes until Sentinel demotes it. If the next faults did not wait for that, a restart could hide the bug.
+func TestAStalePrimaryIsBlamedOnItsFailover(t *testing.T) {
+	testtier.Nightly(t)
+	testtier.Checkout(t, root)
+	t.Parallel()
+	p := newGoProject(t, "failover")
+	p.expect("FIXED=0", "no recovery")
+	if reason := p.latestResults().Reason; !strings.Contains(reason, "after pause:redis") {
+		t.Errorf("the reason is %q, want the pause of Redis", reason)
+	}
+	p.expect("FIXED=1")
+}
+
 func newGoProject(t *testing.T, name string) project {
 	t.Helper()
 	const module = "testdata/go"

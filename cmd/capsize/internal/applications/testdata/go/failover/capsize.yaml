@@ -1,0 +1,3 @@
+compose: compose.yaml
+calls:
+  visit: POST /visits
