@@ -47,15 +47,16 @@ func withRivals(load harness.Load, ring *keyring, calls harness.Generator) harne
 }
 
 func (r *rivalWrites) Next(ask harness.Ask) (harness.Call, bool) {
+	call, more := r.calls.Next(ask) // this updates the ring's count of heals
+
 	// Nothing is paused after a heal. A late rival could itself be caught by the next pause, on a key that has no room for more.
-	if heals := r.ring.heals(); heals > r.healed {
-		r.healed = heals
+	if r.ring.healed > r.healed {
+		r.healed = r.ring.healed
 		r.waiting = nil
 		clear(r.invoked)
 	}
 
 	r.invoked[ask.Worker] = ask.Now
-	call, more := r.calls.Next(ask)
 	at := slices.IndexFunc(r.waiting, func(c *contest) bool { return c.due <= ask.Now && !slices.Contains(c.nodes, ask.Node) })
 	if at < 0 || call.F == read {
 		return call, more

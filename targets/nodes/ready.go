@@ -286,20 +286,27 @@ func (c *Cluster) checkReadyAgain(ctx context.Context, n *Node) error {
 
 func (c *Cluster) currentTimeout() time.Duration { return cmp.Or(c.spec.CurrentTimeout, askLimit) }
 
-// poll repeats a check until it succeeds or ctx ends. Each attempt has a time limit.
+// poll is like retry, but records a replica that stays behind, which affects the verdict.
 func (c *Cluster) poll(ctx context.Context, check func(context.Context) error) error {
-	var progress catchup.Progress
+	if progress, ok := c.retry(ctx, check); !ok {
+		return c.giveUp(ctx, &progress)
+	}
+	return nil
+}
+
+// retry repeats a check until it succeeds or ctx ends. Each attempt has a time limit.
+func (c *Cluster) retry(ctx context.Context, check func(context.Context) error) (progress catchup.Progress, ok bool) {
 	began := time.Now()
 	for {
 		asking, cancel := context.WithTimeout(ctx, c.currentTimeout())
 		err := check(asking)
 		cancel()
 		if err == nil {
-			return nil
+			return progress, true
 		}
 		progress.Observe(ctx, err)
 		if !harness.Wait(ctx, pollInterval(began)) {
-			return c.giveUp(ctx, &progress)
+			return progress, false
 		}
 	}
 }

@@ -36,18 +36,12 @@ func (c *Cluster) awaitRejoined(ctx context.Context) {
 		return
 	}
 
-	began := time.Now()
-	for {
-		asking, cancel := context.WithTimeout(ctx, c.currentTimeout())
-		err := c.spec.Rejoined(asking, c)
-		cancel()
-		if err == nil || !harness.Wait(ctx, pollInterval(began)) {
-			return
-		}
-		if time.Since(began) >= rejoinTimeout {
-			c.unjoinedRoles.Store(c.role, nil)
-			c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, harness.HowLong(rejoinTimeout), err)
-			return
-		}
+	waiting, cancel := context.WithTimeout(ctx, rejoinTimeout)
+	defer cancel()
+	progress, ok := c.retry(waiting, func(ctx context.Context) error { return c.spec.Rejoined(ctx, c) })
+	if ok || ctx.Err() != nil {
+		return
 	}
+	c.unjoinedRoles.Store(c.role, nil)
+	c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, harness.HowLong(rejoinTimeout), progress.Latest())
 }
