@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/etcd"
@@ -168,7 +170,9 @@ func testPrefix(ctx context.Context, t *testing.T, n *nodes.Node, plain *etcd.Cl
 		t.Fatal(err)
 	}
 	containerstest.Eventually(t, func(ctx context.Context) error {
-		if records, err := own.Poll(ctx, 10); len(records) != 1 || records[0][1] != 5 {
+		records, err := own.Poll(ctx, 10)
+		records = slices.DeleteFunc(records, func(r [2]int64) bool { return r[1] == logrecord.Progress })
+		if len(records) != 1 || records[0][1] != 5 {
 			return fmt.Errorf("the watch returned %v, %v", records, err)
 		}
 		return nil
