@@ -143,6 +143,16 @@ type Leftover struct {
 	Elsewhere bool
 }
 
+// leftoverOf returns the cluster to which an object with some labels belongs.
+func leftoverOf(labels map[string]string, created time.Time) Leftover {
+	pid, _ := strconv.Atoi(labels[labelPID])
+	l := Leftover{ID: labels[labelCluster], Run: labels[labelRun], Host: labels[labelHost], PID: pid, Created: created}
+	host, _ := os.Hostname()
+	l.Elsewhere = l.Host != host
+	l.Alive = l.Elsewhere || alive(pid)
+	return l
+}
+
 // Leftovers lists all clusters of which something is left in the engine.
 func Leftovers(ctx context.Context) ([]Leftover, error) {
 	e, err := engine.Open(ctx)
@@ -160,12 +170,7 @@ func leftovers(ctx context.Context, docker *client.Client) ([]Leftover, error) {
 		if seen, ok := found[id]; ok && (created.IsZero() || !seen.Created.IsZero()) {
 			return
 		}
-		pid, _ := strconv.Atoi(labels[labelPID])
-		l := Leftover{ID: id, Run: labels[labelRun], Host: labels[labelHost], PID: pid, Created: created}
-		host, _ := os.Hostname()
-		l.Elsewhere = l.Host != host
-		l.Alive = l.Elsewhere || alive(pid)
-		found[id] = l
+		found[id] = leftoverOf(labels, created)
 	}
 	made, err := docker.ContainerList(ctx, client.ContainerListOptions{All: true, Filters: ofCluster("")})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -53,11 +54,16 @@ func (d *docker) makeNetworks(ctx context.Context) error {
 	return nil
 }
 
-// subnetPollInterval is how often a run looks whether another one has released a subnet.
-const subnetPollInterval = time.Second
+const (
+	// subnetPollInterval is how often a run looks whether another one has released a subnet.
+	subnetPollInterval = time.Second
+	// reaperTimeout is how long a run waits for the subnet of a harness that has exited, whose reaper may still be removing the cluster.
+	reaperTimeout = 30 * time.Second
+)
 
 // makeNetworkWhenFree creates a network. The engine refuses overlapping subnets, so runs of a project that declares one take turns.
 func (d *docker) makeNetworkWhenFree(ctx context.Context, n project.Network) error {
+	holderWasAlive := time.Now()
 	for unexplained := 0; ; {
 		err := d.makeNetwork(ctx, n)
 		if err == nil || len(n.Subnets) == 0 {
@@ -75,8 +81,14 @@ func (d *docker) makeNetworkWhenFree(ctx context.Context, n project.Network) err
 				Err: fmt.Errorf("cannot create the network %s, because its subnet %s overlaps with the Docker network %s", n.Name, subnet, holder.Name),
 				Do:  "remove that network, as with docker compose down, or change the subnet in the Compose file",
 			}
-		default:
+		case leftoverOf(holder.Labels, holder.Created).Alive:
+			holderWasAlive = time.Now()
 			d.Env.Progress(fmt.Sprintf("waiting for another run to release the subnet %s", subnet))
+		case time.Since(holderWasAlive) > reaperTimeout:
+			return advice.Error{Err: fmt.Errorf("the subnet %s belongs to the Docker network %s, which a killed run has left behind", subnet, holder.Name)}.
+				Tryf("remove it with %s", cmdline.New("clean"))
+		default:
+			d.Env.Progress(fmt.Sprintf("waiting for the network of a killed run to be removed from the subnet %s", subnet))
 		}
 		if !harness.Wait(ctx, subnetPollInterval) {
 			return fmt.Errorf("another run still uses the subnet %s: %w", subnet, ctx.Err())

@@ -111,6 +111,8 @@ func (d *deployment) addRole(role Role) {
 
 // deploy creates every node before it starts the first process, so that all names resolve from the beginning.
 func (d *deployment) deploy(ctx context.Context, job Job) error {
+	ctx, cancel := withStartLimit(ctx)
+	defer cancel()
 	versions, err := d.host.Open(ctx, job)
 	if err != nil {
 		return err

@@ -88,8 +88,6 @@ func (d *deployment) fence(ctx context.Context) (err error) {
 // startProject starts the containers in Compose's order, lets the jobs finish, and waits until the members are ready. It does not wait for
 // one member before it starts the next, because each may need a quorum.
 func (d *deployment) startProject(ctx context.Context) error {
-	ctx, cancel := withStartLimit(ctx)
-	defer cancel()
 	d.watch()
 	if err := d.startContainers(ctx); err != nil {
 		return err

@@ -60,6 +60,9 @@ type inspection struct {
 	nodeNamed func(host string) string
 }
 
+// hostTimeout limits each call that only depends on the engine or on an agent, so that one that hangs cannot block the command forever.
+const hostTimeout = 5 * time.Minute
+
 // Inspect starts a project, examines it, and removes it again.
 func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 	in := &inspection{Request: r, project: r.Loaded.Clone(), references: referencesIn(r.Loaded.Project)}
@@ -72,7 +75,11 @@ func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 	if err != nil {
 		return plans.Inspection{}, fmt.Errorf("the Compose project did not start: %w", err)
 	}
-	defer func() { err = errors.Join(err, cluster.Stop(context.WithoutCancel(ctx))) }()
+	defer func() {
+		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), hostTimeout)
+		defer cancel()
+		err = errors.Join(err, cluster.Stop(stopping))
+	}()
 
 	if err := in.watch(ctx); err != nil {
 		return plans.Inspection{}, err

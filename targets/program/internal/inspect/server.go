@@ -82,7 +82,9 @@ func (s *server) dialer(port int, config *tls.Config) discover.Dialer {
 
 // observe updates what a server does, and probes the ports that have not been recognized.
 func (in *inspection) observe(ctx context.Context, s *server) error {
-	seen, err := s.node.Observe(ctx)
+	observing, cancel := context.WithTimeout(ctx, hostTimeout)
+	defer cancel()
+	seen, err := s.node.Observe(observing)
 	if err != nil {
 		return err
 	}
