@@ -62,7 +62,10 @@ func (a *app) clean(ctx context.Context, all, dry bool) error {
 	}
 	var failed error
 	for _, l := range left {
-		name := fmt.Sprintf("%s (run %s)", l.ID, l.Run)
+		name := l.ID
+		if l.Run != "" { // the inspection of a Compose project belongs to no run
+			name += " (run " + l.Run + ")"
+		}
 		switch {
 		case l.Alive && !all:
 			fmt.Fprintf(a.Stdout, "- %s skipped: %s\n", name, whyAlive(l))
