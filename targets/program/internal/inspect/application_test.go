@@ -108,3 +108,10 @@ func TestTheHealthCheckOfAnImageIsReadWithItsVariables(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAnApplicationThatWasTakenForAToolIsNamedInTheAdvice(t *testing.T) {
+	const services = "zipkin http db, db mysql"
+	expectChoice(t, observed(t, plans.Plan{Speaks: "http"}, services), "--connect zipkin")
+	expectChoice(t, observed(t, plans.Plan{Speaks: "http", Connect: []string{"zipkin"}}, services), "[zipkin] [zipkin db]")
+	expectChoice(t, observed(t, plans.Plan{Speaks: "http", Connect: []string{"db"}}, services), "none of its ports speaks http")
+}

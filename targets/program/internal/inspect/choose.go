@@ -322,9 +322,22 @@ func (in *inspection) clientPortOf(ctx context.Context, s *server, protocol stri
 		port = s.portOf(protocol)
 	}
 	if port == 0 {
-		return 0, notServing(ctx, s, fmt.Errorf("none of its ports speaks %s; %s", cmp.Or(protocol, "the client's protocol"), describeListeners(s)))
+		return 0, in.noPortError(ctx, s, cmp.Or(protocol, "the client's protocol"))
 	}
 	return port, nil
+}
+
+// noPortError returns the error for a server that does not speak the clients' protocol. If that is a datastore which capsize has chosen,
+// the plan may be meant for a service that was taken for a tool.
+func (in *inspection) noPortError(ctx context.Context, s *server, protocol string) error {
+	tools := in.where(func(other *server) bool { return in.isIgnored(other) && !other.seen.HasExited })
+	if s.datastore == nil || len(in.Choices.Connect) > 0 || len(tools) == 0 {
+		return notServing(ctx, s, fmt.Errorf("none of its ports speaks %s; %s", protocol, describeListeners(s)))
+	}
+
+	refusal := advice.Refuse("the plan needs a service that speaks %s, but %s speaks %s", protocol, s.Node, s.datastore.Name)
+	refusal.Why = "capsize leaves a service alone if its name suggests a tool: " + prose.And(namesOf(tools))
+	return refusal.Tryf("if that is your application, name it with %s", remedy.Set("connect", tools[0].Service))
 }
 
 // likeliestPort returns the port for a user's client, or 0.
