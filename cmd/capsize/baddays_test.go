@@ -152,7 +152,9 @@ func TestARunCanBeRunAgain(t *testing.T) {
 			t.Errorf("%s: planned %+v, expected %+v", name, got, want)
 		}
 	}
-	calm := launch(t, append([]string{"run", "simulated", "--nemesis", "none"}, load...)...)
+
+	// These runs must be valid, and on a busy host two seconds of real time can have too few operations for that.
+	calm := launch(t, append([]string{"run", "raft", "--runtime", "virtual", "--nemesis", "none"}, load...)...)
 	calm.exits(t, 0)
 	again := launch(t, "run", calm.folder(t).Path("repro.yaml"))
 	again.exits(t, 0)
