@@ -336,7 +336,7 @@ func (in *inspection) noPortError(ctx context.Context, s *server, protocol strin
 	}
 
 	refusal := advice.Refuse("the plan needs a service that speaks %s, but %s speaks %s", protocol, s.Node, s.datastore.Name)
-	refusal.Why = "capsize leaves a service alone if its name suggests a tool: " + prose.And(namesOf(tools))
+	refusal.Why = "a service is left alone if its name suggests a tool: " + prose.And(namesOf(tools))
 	return refusal.Tryf("if that is your application, name it with %s", remedy.Set("connect", tools[0].Service))
 }
 
