@@ -111,6 +111,9 @@ type About struct {
 	// Quorum is set if the nodes are peers that replicate by majority. Such a cluster keeps its promises with a single node, and outlives
 	// any minority of its nodes. A swarm then also tests single nodes and damaged files.
 	Quorum bool
+	// Routed is set if clients send each request to whichever server is responsible for it, such as the leader. An operation's node
+	// is then only where its client runs. Reports say "a client of n4" instead of "n4", and infer nothing about that node's data.
+	Routed bool
 	// AdminCommands lists the commands that any of its nodes has: see [Administrable]. Other commands are refused before the start.
 	AdminCommands []string
 	// NeedsPeers lists those of the AdminCommands that a single node rejects, such as a transfer of leadership.

@@ -160,6 +160,8 @@ type RunInfo struct {
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 	// ManualRecovery is that of the target's [About].
 	ManualRecovery string `json:"manual_recovery,omitempty"`
+	// Routed is that of the target's [About]. Earlier releases did not record it.
+	Routed bool `json:"routed,omitempty"`
 	// Retention is [Test].Retention.
 	Retention bool `json:"retention,omitempty"`
 	// Upgrades is that of the target's [About]. The events say when each node was upgraded.

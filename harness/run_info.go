@@ -19,6 +19,7 @@ func newInfo(test Test, id string) RunInfo {
 		Invariants:       unevaluated(self.Invariants),
 		Exclusions:       self.Exclusions,
 		ManualRecovery:   self.ManualRecovery,
+		Routed:           self.Routed,
 		Upgrades:         self.Upgrades,
 		ExpectedFailover: max(self.Failover, usualFailover),
 		Overrides:        self.Overrides,
