@@ -27,6 +27,11 @@ var ErrConditionFailed = fmt.Errorf("%w: the condition does not hold", ErrNotApp
 // unavailability.
 var ErrAborted = fmt.Errorf("%w: aborted", ErrNotApplied)
 
+// ErrAbandoned is wrapped by the error of a client that aborted a transaction on purpose, so that the checker can look for
+// aborted reads. The system must have confirmed the abort, or be unable to commit without the client. It includes [ErrNotApplied],
+// but counts neither as a conflict, nor as unavailability, nor as an error of the system.
+var ErrAbandoned = fmt.Errorf("%w: aborted on purpose", ErrNotApplied)
+
 // NotApplied returns the error so that it wraps [ErrNotApplied], and nil for nil.
 func NotApplied(err error) error {
 	if err == nil || errors.Is(err, ErrNotApplied) {

@@ -34,11 +34,11 @@ func (res *Results) countOperation(p *history.Pair) {
 
 func (c *OpCounts) add(p *history.Pair) {
 	c.Total++
-	c.end(p.Outcome, p.Hung, p.ConditionFailed, p.Aborted)
+	c.end(p.Outcome, p.Hung, p.ConditionFailed, p.Aborted, p.Abandoned)
 }
 
 // end counts the outcome of an operation.
-func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted bool) {
+func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted, abandoned bool) {
 	switch outcome {
 	case history.OK:
 		c.OK++
@@ -52,6 +52,9 @@ func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted bool
 	}
 	if aborted {
 		c.Aborted++
+	}
+	if abandoned {
+		c.Abandoned++
 	}
 	if conditionFailed {
 		c.ConditionFailed++

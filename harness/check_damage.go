@@ -102,6 +102,7 @@ func (d damage) hide(h history.History, m mask) history.History {
 			p.Output = nil
 			p.Revision = 0
 			p.Aborted = false
+			p.Abandoned = false
 			p.Process = unusedProcess // an indeterminate operation is the last of its process
 			unusedProcess++
 		}

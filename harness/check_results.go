@@ -215,14 +215,15 @@ func OpResultOf(p history.Pair) OpResult {
 }
 
 // OpCounts counts operations by outcome. Total is the sum of OK, Fail and Info. ConditionFailed counts those of Fail to
-// which the system answered that a condition does not hold, and Aborted those that it gave up because of a conflict.
-// Hung counts those of Info whose client ignored its deadline.
+// which the system answered that a condition does not hold, Aborted those that it gave up because of a conflict, and
+// Abandoned those that the client aborted on purpose. Hung counts those of Info whose client ignored its deadline.
 type OpCounts struct {
 	Total           int `json:"total"`
 	OK              int `json:"ok"`
 	Fail            int `json:"fail"`
 	ConditionFailed int `json:"unmet"`
 	Aborted         int `json:"aborted,omitempty"`
+	Abandoned       int `json:"abandoned,omitempty"`
 	Info            int `json:"info"`
 	Hung            int `json:"hung"`
 }

@@ -60,7 +60,7 @@ func serviceOf(h history.History, timeout time.Duration, counts func(*history.Pa
 // add counts an operation. A write that rightly changes nothing, such as an attempt to acquire a lock that is held, is neither a success
 // nor a failure: a read-only server responds to it in the same way.
 func (s *service) add(p *history.Pair, timeout time.Duration) {
-	if p.RateLimited || availability.ChangedNothing(p) && !p.Aborted { // a cluster that aborts everything has not recovered
+	if p.RateLimited || p.Abandoned || availability.ChangedNothing(p) && !p.Aborted { // a cluster that aborts everything has not recovered
 		return
 	}
 	writes := p.Stores()

@@ -39,7 +39,7 @@ func (res *Results) boundedText() string {
 }
 
 func (res *Results) observableText() string {
-	failed := res.Ops.Fail - res.Ops.ConditionFailed - res.Ops.Aborted
+	failed := res.Ops.Fail - res.Ops.ConditionFailed - res.Ops.Aborted - res.Ops.Abandoned
 	text := fmt.Sprintf("%s definitely failed, and %s may or may not have taken effect", Counted(failed, "operation"),
 		Counted(res.Ops.Info, "operation"))
 	switch {
@@ -50,6 +50,9 @@ func (res *Results) observableText() string {
 	}
 	if res.Ops.Aborted > 0 {
 		text += ". " + res.Ops.AbortedText()
+	}
+	if res.Ops.Abandoned > 0 {
+		text += ". Clients aborted " + Counted(res.Ops.Abandoned, "transaction") + " on purpose"
 	}
 	switch {
 	case len(res.Findings) > 0:

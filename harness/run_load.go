@@ -316,7 +316,9 @@ func (l *load) observe(w *worker, completion history.Op) {
 }
 
 // wasServed reports whether an operation got a response that another attempt would not improve.
-func wasServed(completion history.Op) bool { return completion.Answered() && !completion.Aborted }
+func wasServed(completion history.Op) bool {
+	return completion.Answered() && !completion.Aborted && !completion.Abandoned
+}
 
 // due returns when the next call of a worker is due. Each worker has a timetable of its own, with a call at a random time
 // in the first half of each interval. The calls that fell due while it waited for an answer are not made.
@@ -378,6 +380,7 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	if err != nil {
 		op.Type, op.Value, op.Revision, op.Error = classify(err), call.Value, 0, l.secrets.Redact(err.Error())
 		op.ConditionFailed, op.Aborted = errors.Is(err, ErrConditionFailed), errors.Is(err, ErrAborted)
+		op.Abandoned = errors.Is(err, ErrAbandoned)
 		op.Malformed = errors.Is(err, ErrMalformed) && !errors.Is(err, remedy.ErrLacksRule)
 		op.RateLimited = errors.Is(err, ErrRateLimited)
 		op.Pending = errors.Is(err, ErrPending)

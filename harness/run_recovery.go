@@ -157,6 +157,7 @@ func (c *recoveryCalls) Observe(worker int, call Call, completion history.Op) {
 	p.Error = completion.Error
 	p.Hung = completion.Hung
 	p.ConditionFailed = completion.ConditionFailed
+	p.Abandoned = completion.Abandoned
 	p.Malformed = completion.Malformed
 	p.RateLimited = completion.RateLimited
 	c.served.add(&p, c.info.OpTimeout)

@@ -32,7 +32,7 @@ type acknowledgement struct {
 
 func (w *latestWrites) add(completion history.Op, input any) {
 	p := history.Pair{F: completion.F, Input: input, Declared: w.accesses[completion.F]}
-	if !p.Stores() || completion.ConditionFailed {
+	if !p.Stores() || completion.ConditionFailed || completion.Abandoned {
 		return
 	}
 	w.mu.Lock()

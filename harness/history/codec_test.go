@@ -75,6 +75,7 @@ func randomOp(rng *rand.Rand) Op {
 		Index: rng.IntN(1 << 40), Time: time.Duration(rng.Int64N(math.MaxInt64)), Process: rng.IntN(100), Type: Type(rng.IntN(4)),
 		F: randomText(rng), Key: randomText(rng), Value: randomValue(rng, 4), Node: randomText(rng), Error: randomText(rng),
 		Revision: randomInt(rng), Due: time.Duration(rng.Int64N(3)), Final: rng.IntN(2) == 0, Hung: rng.IntN(2) == 0,
+		Abandoned: rng.IntN(2) == 0,
 	}
 }
 

@@ -179,6 +179,8 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.bool(&op.Hung)
 	case 'a':
 		return d.bool(&op.Aborted)
+	case 'A':
+		return d.bool(&op.Abandoned)
 	case 'u':
 		return d.bool(&op.ConditionFailed)
 	case 'm':
@@ -220,6 +222,8 @@ func fieldOf(name []byte) byte {
 		return 'h'
 	case "aborted":
 		return 'a'
+	case "abandoned":
+		return 'A'
 	case "unmet":
 		return 'u'
 	case "malformed":

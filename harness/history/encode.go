@@ -66,6 +66,9 @@ func appendRest(dst []byte, op *Op) []byte {
 	if op.Aborted {
 		dst = append(dst, `,"aborted":true`...)
 	}
+	if op.Abandoned {
+		dst = append(dst, `,"abandoned":true`...)
+	}
 	if op.ConditionFailed {
 		dst = append(dst, `,"unmet":true`...)
 	}

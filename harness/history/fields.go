@@ -143,6 +143,8 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.Hung = v == true
 	case "aborted":
 		r.Aborted = v == true
+	case "abandoned":
+		r.Abandoned = v == true
 	case "malformed":
 		r.Malformed = v == true
 	case "rate-limited":

@@ -151,6 +151,7 @@ func (b *Builder) Add(op Op) error {
 		p.End, p.Return, p.Outcome, p.Output = op.Index, op.Time, op.Type, op.Value
 		p.Revision, p.Error, p.Hung = op.Revision, op.Error, op.Hung
 		p.ConditionFailed, p.Aborted = op.ConditionFailed, op.Aborted
+		p.Abandoned = op.Abandoned
 		p.Malformed = op.Malformed
 		p.RateLimited = op.RateLimited
 		p.Pending = op.Pending

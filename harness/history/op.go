@@ -62,13 +62,14 @@ type Op struct {
 	Hung            bool          // on an info: the client ignored its deadline and was abandoned
 	ConditionFailed bool          // on a fail: the system answered that the call's condition did not hold
 	Aborted         bool          // on a fail: the system answered that it gave the call up because of a conflict
+	Abandoned       bool          // on a fail: the client aborted the transaction on purpose
 	Malformed       bool          // on a fail or an info: the system reported success, but Error quotes a result that cannot be parsed
 	RateLimited     bool          // on a fail: the system rejected the call because of a rate limit
 	Pending         bool          // on a fail or an info: the system kept responding, but did not finish the work in time
 }
 
 // Answered reports whether the system served the call, even if it said no.
-func (o *Op) Answered() bool { return o.Type == OK || o.ConditionFailed || o.Aborted }
+func (o *Op) Answered() bool { return o.Type == OK || o.ConditionFailed || o.Aborted || o.Abandoned }
 
 // Pair is an operation: an invocation together with its completion, if there was one. What checkers read again for
 // every key comes first, so that it is in one or two cache lines.
@@ -84,6 +85,7 @@ type Pair struct {
 	Hung            bool
 	ConditionFailed bool
 	Aborted         bool
+	Abandoned       bool
 	Malformed       bool
 	RateLimited     bool
 	Pending         bool
@@ -102,7 +104,9 @@ type Pair struct {
 func (p *Pair) InLoad() bool { return !p.Final && !p.Recovery }
 
 // Answered reports whether the system served the call, even if it said no.
-func (p *Pair) Answered() bool { return p.Outcome == OK || p.ConditionFailed || p.Aborted }
+func (p *Pair) Answered() bool {
+	return p.Outcome == OK || p.ConditionFailed || p.Aborted || p.Abandoned
+}
 
 // Returned reports whether the operation is known to be over: it returned ok or fail. An info is not over: its effect
 // may still come, so a checker must treat its return as infinitely late. p is a pointer

@@ -110,6 +110,15 @@ func TestEDNAsJepsenWritesIt(t *testing.T) {
 	same(t, h.Pairs, again.Pairs)
 }
 
+func TestADeliberateAbortSurvivesRewriting(t *testing.T) {
+	h := History{Lines: 2, Pairs: []Pair{{End: 1, F: "write", Input: int64(1), Outcome: Fail, Abandoned: true, Return: 9}}}
+	for _, format := range []string{FormatJSONL, FormatEDN} {
+		if again, text := rewritten(t, h, format); !again.Pairs[0].Abandoned || again.Pairs[0].Aborted {
+			t.Errorf("%s was read as %+v", text, again.Pairs[0])
+		}
+	}
+}
+
 func TestWriteFails(t *testing.T) {
 	h, _ := read(t, string(sampleLines(100, 1)), ReadOptions{})
 	for _, format := range WriteFormats() {

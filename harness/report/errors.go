@@ -73,13 +73,14 @@ func (g opGroup) failing() bool {
 	return g.answered*rareSuccess < g.total
 }
 
-// groupOps counts the operations that have ended, in the order in which the groups first appear.
+// groupOps counts the operations that have ended, in the order in which the groups first appear. One that its client aborted on purpose
+// was not meant to succeed, so it is left out.
 func groupOps(h history.History, nameOf func(*history.Pair) string) []*opGroup {
 	var groups []*opGroup
 	byName := map[string]*opGroup{}
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
-		if p.End < 0 {
+		if p.End < 0 || p.Abandoned {
 			continue
 		}
 		g := byName[nameOf(p)]
@@ -146,7 +147,7 @@ func causeOf(in Input, selected func(*history.Pair) bool) string {
 	for i := range in.History.Pairs {
 		p := &in.History.Pairs[i]
 		switch {
-		case p.End < 0 || !selected(p):
+		case p.End < 0 || p.Abandoned || !selected(p):
 		case latency.TimedOut(p, in.Info.OpTimeout):
 			timeouts++
 		case p.Error != "":

@@ -22,6 +22,7 @@ func TestOperationsThatAlmostNeverSucceed(t *testing.T) {
 		return times(count, history.Pair{F: f, Node: "n1", Outcome: history.Fail, Error: "not applied: " + err})
 	}
 	mismatches := times(500, history.Pair{F: "cas", Node: "n1", Outcome: history.Fail, ConditionFailed: true, Error: "409"})
+	abandoned := times(500, history.Pair{F: "write", Node: "n1", Outcome: history.Fail, Abandoned: true, Error: harness.ErrAbandoned.Error()})
 	const runLonger = "collect more operations with a longer --time-limit, or try another --seed"
 
 	for name, c := range map[string]struct {
@@ -43,7 +44,10 @@ func TestOperationsThatAlmostNeverSucceed(t *testing.T) {
 			`0 of 50 operations on n2 succeeded; the most frequent error was "not the leader"`},
 		"a cas that never matches": {harness.Unknown, mismatches, `0 of 500 cas operations succeeded; the most frequent error was "409"`},
 		"a contended cas":          {harness.Valid, slices.Concat(succeeded(6, "cas"), mismatches), ""},
-		"a short run":              {harness.Unknown, slices.Concat(succeeded(2, "write"), failed(2, "write", "EOF"), mismatches[:4]), runLonger},
+		"deliberate aborts":        {harness.Valid, abandoned, ""},
+		"errors among deliberate aborts": {harness.Valid, slices.Concat(abandoned, failed(30, "write", "404")),
+			`0 of 30 write operations succeeded; the most frequent error was "404"`},
+		"a short run": {harness.Unknown, slices.Concat(succeeded(2, "write"), failed(2, "write", "EOF"), mismatches[:4]), runLonger},
 	} {
 		in := Input{Info: harness.RunInfo{Schema: harness.RunSchema, OpTimeout: time.Second}}
 		in.History.Pairs = slices.Concat(succeeded(100, "read"), c.ops)

@@ -78,8 +78,12 @@ func facts(in Input) []fact {
 		if r.Ops.Hung > 0 {
 			hung = fmt.Sprintf(" (%s hung)", harness.Number(r.Ops.Hung))
 		}
-		text := fmt.Sprintf("%s succeeded, %s failed, %s indeterminate%s",
-			harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), harness.Number(r.Ops.Info), hung)
+		abandoned := ""
+		if r.Ops.Abandoned > 0 {
+			abandoned = fmt.Sprintf(" (%s aborted on purpose)", harness.Number(r.Ops.Abandoned))
+		}
+		text := fmt.Sprintf("%s succeeded, %s failed%s, %s indeterminate%s",
+			harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), abandoned, harness.Number(r.Ops.Info), hung)
 		if isMeasured(in.History) {
 			text += fmt.Sprintf("; latency p50 %s, p99 %s, max %s", span(r.P50), span(r.P99), span(r.Max))
 		}

@@ -97,7 +97,7 @@ func Of(run Run) Timeline {
 	b := builder{Run: run, changes: faultChanges(run)}
 	for i := range run.History.Pairs {
 		p := &run.History.Pairs[i]
-		if !p.InLoad() || p.Call >= run.End || p.RateLimited {
+		if !p.InLoad() || p.Call >= run.End || p.RateLimited || p.Abandoned {
 			continue
 		}
 		if t.nodes[p.Node] == nil {
