@@ -71,7 +71,7 @@ func finalKeys(rec Recorded, since time.Duration) []*keyReads {
 			continue
 		}
 		id := finalKeyOf(p.Key, p.Input)
-		if rec.Info.FinalAdaptive && p.Key != "" { // its steps have different inputs
+		if rec.Info.FinalAdaptive && (p.Key != "" || p.Access() != history.Transacts) { // its steps have different inputs
 			id = finalKey{key: p.Key}
 		}
 		if byID[id] == nil {

@@ -104,7 +104,7 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	rec.History = recent
-	if rec.Info.Application != nil { // an event can change its default promise
+	if rec.Info.Application != nil || len(rec.Info.Exclusions) > 0 { // an event can change the default promise, or void an excuse
 		if rec.Events, err = history.ReadLines[Event](m.folder.Path(store.EventsFile)); err != nil {
 			return false, err
 		}
@@ -223,11 +223,11 @@ func usedSince(h history.History, from int) map[string]bool {
 	return used
 }
 
-// only returns the operations of some keys.
+// only returns the operations of some keys, and those without a key, which may write to any.
 func only(h history.History, keys map[string]bool) history.History {
 	var some history.History
 	for i := range h.Pairs {
-		if keys[h.Pairs[i].Key] {
+		if key := h.Pairs[i].Key; keys[key] || key == "" && len(keys) > 0 {
 			some.Pairs = append(some.Pairs, h.Pairs[i])
 		}
 	}

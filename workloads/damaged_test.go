@@ -124,8 +124,9 @@ func canExpress(format string, h history.History) bool {
 	switch format {
 	case history.FormatPorcupine:
 		return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return !isRegisterOperation(p) })
-	case history.FormatLog: // it has no times
-		return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.F == "lease" })
+	case history.FormatLog: // it has no times, and a key in every operation or in none
+		hasKeys := slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.Key != "" })
+		return !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.F == "lease" || hasKeys && p.Key == "" })
 	}
 	return true
 }
@@ -248,6 +249,8 @@ func isPossible(w harness.Workload, p history.Pair, v variant) bool {
 	case v.kind == neverWritten:
 		number, _ := v.was.(int64)
 		return number >= firstPosition && p.F != "read" || v.was == false && p.F != "contains" // a position or a token
+	case v.kind == missing && w.Name == "consumer-group" && p.F == "poll" && history.IsList(v.was):
+		return true // a poll may start and end anywhere if another member delivers the same records
 	case v.kind != missing || v.depth > 1:
 		return false
 	case p.F == "poll":

@@ -40,6 +40,7 @@ const (
 type logCalls struct {
 	nodes, workers int
 	deletes        bool
+	transacts      bool // it writes with append-all
 	logs           []*logState
 	clients        map[int]*logWorker
 	appended       int64 // the last value; the next one is new to the run
@@ -106,6 +107,9 @@ func (l *logCalls) pick(rng *rand.Rand) *logState { return l.logs[rng.IntN(len(l
 // write appends, or deletes the oldest value. So few values are live, and a compaction often falls between a value's append and its
 // delete. After a failure it appends, because an outage would otherwise use up the live values on deletes that fail.
 func (l *logCalls) write(w *logWorker, rng *rand.Rand) harness.Call {
+	if l.transacts {
+		return l.appendAll(rng)
+	}
 	w.log = l.pick(rng)
 	live := w.log.live
 	if !l.deletes || w.failed || rng.IntN(len(live)+usualLiveValues) >= len(live) {
@@ -188,6 +192,9 @@ func (w *logWorker) poll(limit int64) harness.Call {
 func (l *logCalls) Observe(worker int, call harness.Call, completion history.Op) {
 	w := l.clients[worker]
 	w.observe(call, completion)
+	if call.F == logs.AppendAll && completion.Type != history.Fail {
+		l.observeAppendAll(call, completion)
+	}
 	if call.F != logs.Append && call.F != logs.Delete || completion.Type == history.Fail {
 		return
 	}

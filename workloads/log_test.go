@@ -26,6 +26,9 @@ type logServer struct {
 	fail func(c *logClient, f string) error
 	// hides reports whether a subscription passes over a record.
 	hides func(c *logClient, record [2]int64) bool
+	// end may decide how some transactions end: how many of their records are kept, and what the client is told.
+	end   func(records int) (kept int, err error)
+	group consumerGroup
 
 	mu            sync.Mutex
 	nodes         []harness.Node

@@ -129,7 +129,7 @@ func renamings(declared history.Accesses) (same renaming, others []renaming) {
 	}
 
 	others = append(others, named(func(i int) string { return fmt.Sprint("op", i) }))
-	misleading := []string{"read", "cas", "dequeue", "txn"}
+	misleading := []string{"read", "cas", "dequeue", "txn", "write", "contains", "add"} // at least as many as any checker has operations
 	for shift := range misleading {
 		others = append(others, named(func(i int) string { return misleading[(i+shift)%len(misleading)] }))
 	}

@@ -26,7 +26,7 @@ func withOwnCalls() []harness.Workload {
 func each(t *testing.T, test func(*testing.T, harness.Workload)) {
 	for _, w := range withOwnCalls() {
 		// These need a store in which time passes: see lease_test.go and log_test.go.
-		if !slices.Contains([]string{"lease", "renewed-lease", "log", "watch"}, w.Name) {
+		if !slices.Contains([]string{"lease", "renewed-lease", "log", "watch", "log-transactions", "consumer-group"}, w.Name) {
 			t.Run(w.Name, func(t *testing.T) { test(t, w) })
 		}
 	}

@@ -109,9 +109,17 @@ func (f *findings) checkDurability(l *log, d deliveries, discarding []*subscript
 		}
 	}
 	for _, value := range l.unplaced {
-		if d.finally[value] == nil && (l.final || d.latest[value] == nil) {
-			f.noteUnseen(l)
+		if d.finally[value] != nil || !l.final && d.latest[value] != nil {
+			continue
 		}
+		reader := l.tornBy(value, readers)
+		if reader == nil {
+			f.noteUnseen(l)
+			continue
+		}
+		missing := record{value: value, op: l.writes[value]}
+		lost[value] = true
+		f.note(lostWrite, l, missing, func() example { return tornExample(l, reader, missing) })
 	}
 	return lost
 }

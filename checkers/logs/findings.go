@@ -28,6 +28,7 @@ const (
 	subscriptionWentBack
 	beforeStart
 	behindProgress
+	committedTwice
 )
 
 var kinds = [...]struct {
@@ -64,6 +65,8 @@ var kinds = [...]struct {
 		"poll", "delivered a record from before the start of the subscription"},
 	behindProgress: {prematureProgress, harness.InOrder, "a subscription reported that it had reached an offset, and then delivered a record up to it",
 		"poll", "delivered a record after a progress notification that included it"},
+	committedTwice: {CommittedTwice, harness.InOrder, "a consumer group delivered a record that it had committed, and committed it again",
+		"poll", "delivered a committed record, which was then committed again"},
 }
 
 // Vocabulary returns the names of the anomalies, with their meanings.

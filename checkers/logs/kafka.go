@@ -8,11 +8,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// The functions of the kafka workloads of Jepsen and Maelstrom, besides poll and subscribe. The value of a send, a poll or a txn is a
+// The functions of the kafka workloads of Jepsen and Maelstrom, besides send, poll and subscribe. The value of a send, a poll or a txn is a
 // list of steps: [send key value], which completes as [send key [offset value]], and [poll], which completes as
 // [poll {key [[offset value] ...]}].
 const (
-	kafkaSend   = "send"
 	kafkaTxn    = "txn"
 	kafkaAssign = "assign"
 	kafkaSeek   = "seek-to-beginning" // what package history calls an assign with :seek-to-beginning? true
@@ -22,7 +21,7 @@ const (
 
 func (r *reader) isKafka(p *history.Pair) bool {
 	switch p.F {
-	case kafkaSend, kafkaTxn, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug:
+	case Send, Commit, kafkaTxn, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug:
 		return true
 	case Subscribe:
 		return history.IsList(p.Input)
@@ -41,6 +40,8 @@ func (r *reader) addKafka(p *history.Pair) error {
 	r.kafka = true
 	switch c := r.consumer(p); p.F {
 	case kafkaDebug:
+	case Commit:
+		return r.addCommit(p)
 	case kafkaCrash:
 		r.reset(p)
 	case kafkaAssign, kafkaSeek:
@@ -98,7 +99,7 @@ func parseSteps(value any) ([]step, error) {
 	for i, element := range list {
 		var err error
 		switch parts, _ := history.Elements(element); {
-		case len(parts) == 3 && parts[0] == kafkaSend:
+		case len(parts) == 3 && parts[0] == Send:
 			steps[i], err = parseSend(parts[1], parts[2])
 		case len(parts) == 1 && parts[0] == Poll:
 		case len(parts) == 2 && parts[0] == Poll:
@@ -209,6 +210,9 @@ func (r *reader) addPoll(p *history.Pair, poll step) error {
 
 // uncheckedInKafka says which parts of a Kafka history the checker does not cover.
 func (r *reader) uncheckedInKafka() []string {
+	if r.hasCommits {
+		return nil
+	}
 	notes := []string{"not checked: committed offsets (after an assign, a crash or an error, a consumer may resume anywhere)"}
 	if r.groups {
 		notes = append(notes, "not checked: gaps and repeats between two polls of a consumer that used subscribe, because a rebalance may move it")

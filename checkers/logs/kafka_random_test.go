@@ -16,7 +16,7 @@ var allKeys = []int64{0, 1}
 // kafkaRecord is a send with its offset. Values are unique across the keys.
 type kafkaRecord struct{ key, offset, value int64 }
 
-func (r kafkaRecord) sent() any { return []any{kafkaSend, r.key, []int64{r.offset, r.value}} }
+func (r kafkaRecord) sent() any { return []any{Send, r.key, []int64{r.offset, r.value}} }
 
 // pollStep returns the result of a poll.
 func pollStep(records []kafkaRecord) any {
@@ -79,7 +79,7 @@ func (b *broker) step(c *kafkaClient) {
 	case c.steps == nil:
 		for range 1 + b.rng.IntN(4) {
 			b.values++
-			c.steps = append(c.steps, [][]any{{Poll}, {kafkaSend, b.rng.Int64N(kafkaKeys), b.values}}[b.rng.IntN(2)])
+			c.steps = append(c.steps, [][]any{{Poll}, {Send, b.rng.Int64N(kafkaKeys), b.values}}[b.rng.IntN(2)])
 		}
 		b.record(c, history.Invoke, kafkaTxn, c.steps)
 	case len(c.results) == len(c.steps) || b.rng.IntN(30) == 0:
@@ -209,7 +209,7 @@ func tinyKafkaHistory(rng *rand.Rand) (history.History, []tinyTransaction) {
 
 		invoked, results := []any{[]any{Poll}}, []any{pollStep(t.polled)}
 		for _, r := range t.sends {
-			invoked = append(invoked, []any{kafkaSend, r.key, r.value})
+			invoked = append(invoked, []any{Send, r.key, r.value})
 			results = append(results, r.sent())
 		}
 		outcome := []history.Type{history.OK, history.OK, history.Info, history.Info, history.Info, history.Fail}[rng.IntN(6)]

@@ -14,7 +14,7 @@ func ledgerOf(h history.History) *harness.Ledger {
 			ledger.Skip(i, "debug-topic-partitions only describes the cluster")
 		case p.Outcome != history.OK && p.F != Delete:
 			ledger.Skip(i, "in a log, only a delete has a condition that can fail")
-		case p.F == kafkaAssign, p.F == kafkaSeek, p.F == kafkaCrash, p.F == Subscribe && history.IsList(p.Input):
+		case p.F == Commit, p.F == kafkaAssign, p.F == kafkaSeek, p.F == kafkaCrash, p.F == Subscribe && history.IsList(p.Input):
 			ledger.UseOutcome(i)
 		default:
 			ledger.Use(i)

@@ -3,13 +3,15 @@
 // A history consists of these operations:
 //
 //   - "append" takes a positive integer that is unique within the log, and returns the offset of its record.
+//   - "append-all" takes a list of [key value], appends them in one transaction, and returns the list of their offsets.
 //   - "delete" takes an appended value, and returns the offset of a new record with the negative value. If its condition
 //     fails, the server did not find the value.
 //   - "subscribe" takes an offset, and returns the offset at which the process's new subscription starts.
 //   - "poll" returns the next records of that subscription, each as [offset value]. A poll that is not ok ends the subscription.
 //     An element [offset] is a progress notification: the server says that it has delivered every record up to that offset.
 //
-// The package also reads the histories of the kafka workloads of Jepsen and Maelstrom.
+// The package also reads the histories of the kafka workloads of Jepsen and Maelstrom. In those, a member of a consumer group may also
+// "commit" [key offset], where the offset follows the records of its latest poll.
 //
 // The checker merges all reported records into one order, and follows each subscription along that order, so it needs no search.
 // Offsets may be sparse, which means that a record is missed only if some operation reported it. An indeterminate write may take
@@ -38,6 +40,9 @@ const (
 	Delete    = "delete"
 	Subscribe = "subscribe"
 	Poll      = "poll"
+	AppendAll = "append-all"
+	Send      = "send"
+	Commit    = "commit"
 )
 
 // The names of the anomalies, besides [harness.LostWrite] and [harness.Duplicate].
@@ -59,6 +64,9 @@ const (
 	precommittedRead = "precommitted read"
 )
 
+// CommittedTwice is the name of the anomaly of a consumer group.
+const CommittedTwice = "committed twice"
+
 // prematureProgress is the name of the anomaly of a progress notification.
 const prematureProgress = "premature progress"
 
@@ -70,7 +78,7 @@ func Model() checkers.Model {
 		Name: modelName,
 		Doc:  "an ordered log per key; supports append, delete, subscribe and poll, and the kafka workloads of Jepsen and Maelstrom",
 		// Without txn, so that the error about a malformed history of transactions comes from their own models.
-		Functions: []string{Append, Delete, Subscribe, Poll, kafkaSend, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug},
+		Functions: []string{Append, Delete, Subscribe, Poll, AppendAll, Send, Commit, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug},
 		Accepts:   accepts,
 		Checker:   func(harness.Budget) harness.Checker { return Checker() },
 		Unchecked: unchecked,
@@ -121,7 +129,10 @@ type checker struct{ harness.Checker }
 
 // Accesses declares what the operations do: see [harness.AccessesOf].
 func (checker) Accesses() history.Accesses {
-	return history.Accesses{Append: history.Writes, Delete: history.Writes, Subscribe: history.Reads, Poll: history.Reads}
+	return history.Accesses{
+		Append: history.Writes, AppendAll: history.Writes, Delete: history.Writes, Send: history.Writes, Commit: history.Writes,
+		Subscribe: history.Reads, Poll: history.Reads,
+	}
 }
 
 func check(ctx context.Context, h history.History) (harness.Verdict, error) {
@@ -175,12 +186,14 @@ func (f *findings) check(ctx context.Context, l *log, h history.History) []recor
 	lost := f.checkDurability(l, deliveries, discarded)
 	f.noteGaps(l, gaps, order, lost, deliveries)
 	f.checkRefusedDeletes(l, lost, deliveries, h)
+	f.checkCommits(l)
 	return order
 }
 
 func phrases() map[string]harness.Phrase {
 	return map[string]harness.Phrase{
 		Append:    {Text: "acknowledged appending {input} to {key} at offset {output}"},
+		AppendAll: {Text: "acknowledged appending {input} at the offsets {output}"},
 		Delete:    {Text: "acknowledged deleting {input} from {key} at offset {output}"},
 		Subscribe: {Text: "started a subscription to {key} at offset {output}"},
 		Poll:      {Text: "delivered {output} from {key}", IfEmpty: "delivered nothing from {key}"},

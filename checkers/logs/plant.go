@@ -23,6 +23,8 @@ func (all planter) violations(p *history.Pair, touched map[int]keyedRecord) []ha
 	switch {
 	case !reportedAny || !isIntact:
 		return nil
+	case r.via != nil && r.via.inGroup: // each poll may start anywhere, so a record that the group skips counts as lost
+		return nil
 	case r.via != nil:
 		return []harness.Violation{{Kind: SkippedRecord, Try: func() harness.Planted { return l.skip(r.record) }}}
 	case p.Final:

@@ -32,6 +32,7 @@ type subscription struct {
 	hasStart    bool
 	from, start int64
 	final       bool
+	inGroup     bool // it is one poll of a member of a consumer group
 	records     []record
 	progress    *progress     // the highest so far
 	trimmed     []offsetRange // what it passed over because a fault may have discarded it, in ascending order
@@ -55,6 +56,7 @@ type log struct {
 	sendOrders [][2]int64              // the values of successive sends of one operation
 	committed  map[int64]*history.Pair // by the value of an indeterminate send: a poll that shows that its transaction committed
 	blindPolls *blindPolls             // of all logs
+	consumed   []consumption           // in the order of the commits
 
 	acknowledgements map[int64]record // by value; nil until an example needs them
 }
@@ -76,6 +78,7 @@ type reader struct {
 
 	final            bool // any operation is final
 	kafka, groups    bool // groups is true if any consumer was ever in a group
+	hasCommits       bool
 	polls, delivered int
 
 	transactions []*transaction
@@ -105,6 +108,9 @@ func read(h history.History) (*reader, error) {
 	}
 
 	r.commitObserved()
+	if r.hasCommits { // only a commit moves the group, and none follows a poll without a result
+		r.blindPolls.polls = nil
+	}
 	r.blindPolls.index()
 	hidesTrims := !slices.ContainsFunc(slices.Collect(maps.Values(r.logs)), (*log).hasLateStart)
 	for _, l := range r.logs {
@@ -123,6 +129,8 @@ func (r *reader) add(p *history.Pair) error {
 	switch p.F {
 	case Append, Delete:
 		return r.addWrite(p)
+	case AppendAll:
+		return r.addAppendAll(p)
 	case Subscribe:
 		return r.addSubscribe(p)
 	case Poll:
@@ -136,7 +144,7 @@ func (r *reader) add(p *history.Pair) error {
 		}
 		return r.deliver(p, cmp.Or(p.Key, r.consumer(p).key), p.Output)
 	}
-	return errors.New("the function must be append, delete, subscribe or poll")
+	return errors.New("the function must be append, append-all, delete, subscribe or poll")
 }
 
 func (r *reader) addWrite(p *history.Pair) error {
@@ -259,7 +267,7 @@ func (r *reader) reset(p *history.Pair) {
 func (r *reader) subscription(p *history.Pair, key string) *subscription {
 	c := r.consumer(p)
 	if c.subscriptions[key] == nil {
-		s := &subscription{opened: c.resetBy, final: p.Final}
+		s := &subscription{opened: c.resetBy, final: p.Final, inGroup: c.inGroup}
 		c.subscriptions[key] = s
 		l := r.log(key)
 		l.subscriptions = append(l.subscriptions, s)

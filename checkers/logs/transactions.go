@@ -8,12 +8,12 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// transaction is a Kafka operation that sends or polls. Its sends become visible together when it commits, or never.
+// transaction is an append-all, or a Kafka operation that sends or polls. Its sends become visible together when it commits, or never.
 type transaction struct {
 	op    *history.Pair
 	sends []step
 
-	observedBy *history.Pair // an operation that polled one of its sends; nil if there is none
+	observedBy *history.Pair // the first operation that polled one of its sends; nil if there is none
 	reads      []dependency
 
 	// A transaction commits after the ones that it polled. latestStart is the latest invocation among the transactions that must commit
@@ -53,7 +53,7 @@ func (r *reader) addTransaction(p *history.Pair, steps []step) {
 	}
 }
 
-// eachDependency calls do for every polled record that a transaction sent, with the transaction that polled it.
+// eachDependency calls do for every polled record that a transaction sent, with the transaction that polled it, or nil.
 func (r *reader) eachDependency(do func(poller *transaction, d dependency)) {
 	if len(r.transactions) == 0 {
 		return
@@ -79,7 +79,7 @@ func (r *reader) eachDependency(do func(poller *transaction, d dependency)) {
 // commitObserved acknowledges all sends of each indeterminate transaction of which a poll returned any.
 func (r *reader) commitObserved() {
 	r.eachDependency(func(_ *transaction, d dependency) {
-		if d.sender.observedBy == nil {
+		if d.sender.observedBy == nil || d.record.op.End < d.sender.observedBy.End {
 			d.sender.observedBy = d.record.op
 		}
 	})
@@ -134,7 +134,9 @@ func (f *findings) checkTransactions(r *reader) {
 			return
 		}
 		reads = append(reads, d)
-		poller.reads = append(poller.reads, d)
+		if poller != nil {
+			poller.reads = append(poller.reads, d)
+		}
 	})
 
 	for _, t := range r.transactions {

@@ -1,0 +1,89 @@
+package workloads_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/capsize-dev/capsize/checkers/logs"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/workloads"
+)
+
+// consumerGroup is the group of a logServer. Whenever a member joins, it gets all logs.
+type consumerGroup struct {
+	// resume may change the offset at which a new member starts.
+	resume func(committed int64) int64
+
+	owner     *logClient
+	keys      []string
+	positions map[string]int64
+	committed map[string]int64
+	polls     int
+}
+
+func (c *logClient) JoinGroup(_ context.Context, keys []string) error {
+	g := &c.server.group
+	return c.serve(logs.Subscribe, func() {
+		if g.committed == nil {
+			g.committed = map[string]int64{}
+		}
+		g.owner = c
+		g.keys = keys
+		g.positions = map[string]int64{}
+		for key, offset := range g.committed {
+			if g.resume != nil {
+				offset = g.resume(offset)
+			}
+			g.positions[key] = offset
+		}
+	})
+}
+
+func (c *logClient) PollGroup(_ context.Context, limit int) (key string, records [][2]int64, err error) {
+	g := &c.server.group
+	err = c.serve(logs.Poll, func() {
+		if g.owner != c {
+			return
+		}
+		g.polls++
+		key = g.keys[g.polls%len(g.keys)]
+		for _, r := range c.server.logs[key] {
+			if r[0] >= g.positions[key] && len(records) < limit {
+				records = append(records, r)
+				g.positions[key] = r[0] + 1
+			}
+		}
+	})
+	return key, records, err
+}
+
+func (c *logClient) Commit(_ context.Context, key string, next int64) (err error) {
+	g := &c.server.group
+	isFenced := false
+	err = c.serve(logs.Commit, func() {
+		isFenced = g.owner != c
+		if !isFenced {
+			g.committed[key] = next
+		}
+	})
+	if isFenced {
+		return harness.ErrAborted
+	}
+	return err
+}
+
+func TestAConsumerGroupMustResumeAtItsCommittedOffsets(t *testing.T) {
+	test := harness.Test{Workload: workloads.ConsumerGroup(), Rate: 100, TimeLimit: 8 * logLoadTime}
+	runLog(t, &logServer{}, test, harness.Valid)
+
+	for want, resume := range map[string]func(int64) int64{
+		logs.CommittedTwice: func(committed int64) int64 { return committed - 1 },
+		harness.LostWrite:   func(committed int64) int64 { return committed + 5 },
+	} {
+		res := runLog(t, &logServer{group: consumerGroup{resume: resume}}, test, harness.Invalid)
+		if !slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == want }) {
+			t.Errorf("want %s, got %s", want, res.Reason)
+		}
+	}
+}
