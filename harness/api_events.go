@@ -28,6 +28,8 @@ type Event struct {
 	InMemory bool `json:"in_memory,omitempty"`
 	// SharedBy is of StateOutsideDisk: the files are in a shared volume, which a power loss of all these comma-separated nodes does reach.
 	SharedBy string `json:"shared_by,omitempty"`
+	// InSync is of ReplicasInSync: the comma-separated nodes.
+	InSync string `json:"in_sync,omitempty"`
 	// WillRestart is of NodeCrashed: a restart policy starts the process again.
 	WillRestart bool `json:"will_restart,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
@@ -84,6 +86,8 @@ const (
 	StepOmitted EventKind = "step-omitted"
 	// WritesDeferred means that the server acknowledges writes before it applies them, as with 202 Accepted. Text quotes the status.
 	WritesDeferred EventKind = "writes-deferred"
+	// ReplicasInSync says which other nodes had all of the node's acknowledged writes when it lost power, according to that node.
+	ReplicasInSync EventKind = "in-sync"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -91,7 +95,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred:
+		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -45,7 +45,7 @@ func forkedBy(wipe history.Strike, rec Recorded) []string {
 func excludedBy(e Exclusion, rec Recorded) losses {
 	var all losses
 	for _, s := range rec.History.Strikes {
-		if s.Struck() && e.covers(s.Fault, s.Effects) {
+		if s.Struck() && e.covers(s.Fault, s.Effects) && len(survivingReplicas(s, rec)) == 0 {
 			l := loss{strike: s, window: e.Window}
 			if wipes(s.Effects) {
 				l.forked = forkedBy(s, rec)

@@ -3,7 +3,10 @@ package nodes
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness"
 )
 
 const (
@@ -11,12 +14,15 @@ const (
 	powerOffTimeout = 15 * time.Second
 	// haltTimeout leaves most of that time for the kill.
 	haltTimeout = powerOffTimeout / 3
+	// inSyncTimeout is short, because nodes that lose power together must do so at nearly the same time.
+	inSyncTimeout = 200 * time.Millisecond
 )
 
 // PowerOff is Kill, but the other nodes get no notice, and no response until this one restarts.
 func (n *Node) PowerOff(ctx context.Context) error {
 	n.acting.Lock()
 	defer n.acting.Unlock()
+	n.recordInSync(ctx)
 	n.down.Store(true)
 	n.isOff.Store(true)
 
@@ -31,6 +37,19 @@ func (n *Node) PowerOff(ctx context.Context) error {
 	switchErr := n.machine.SetPower(ctx, false)
 	killErr := n.each(func(id string) error { return n.kill(ctx, id) })
 	return errors.Join(switchErr, killErr)
+}
+
+// recordInSync records nothing for a node that does not respond, so that its power loss stays excused.
+func (n *Node) recordInSync(ctx context.Context) {
+	inSync := n.cluster.spec.InSync
+	if inSync == nil || n.down.Load() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, inSyncTimeout)
+	defer cancel()
+	if names, err := inSync(ctx, n); err == nil {
+		n.cluster.env.Event(harness.Event{Kind: harness.ReplicasInSync, Node: n.name, InSync: strings.Join(names, ",")})
+	}
 }
 
 // halt freezes the processes of a node that is about to lose power. They would otherwise see their connections break before they are
