@@ -43,8 +43,9 @@ type Suite struct {
 	Admin []string `yaml:"admin"`
 
 	// The tests that run real servers read these.
-	Trials   []Trial   `yaml:"trials"`
-	Projects []Project `yaml:"projects"`
+	Trials    []Trial   `yaml:"trials"`
+	Projects  []Project `yaml:"projects"`
+	Anomalies []Anomaly `yaml:"anomalies"`
 	// Compiled has targets whose server is built from its Go module for a simulation. Their seeds must repeat exactly.
 	Compiled []string `yaml:"compiled"`
 	// Supervised is like Compiled for installed servers.
@@ -92,6 +93,17 @@ type Trial struct {
 	Tolerates []string `yaml:"tolerates"` // anomalies that the server does not rule out
 	// AfterFailover are tolerated only if the leader changed, which an overloaded machine can cause without any fault.
 	AfterFailover []string `yaml:"after_failover"`
+}
+
+// Anomaly is a documented way in which a setting fails, with a setting that must be valid under the same faults. Both are simulated.
+type Anomaly struct {
+	Target   string   `yaml:"target"` // may be empty, to test only that the control is not accused
+	Control  string   `yaml:"control"`
+	Schedule string   `yaml:"schedule"`
+	Flags    []string `yaml:"flags"`
+	Shows    string   `yaml:"shows"` // the name of a finding
+	Log      string   `yaml:"log"`   // a text with which a server's log confirms it, if any does
+	IsQuick  bool     `yaml:"quick"` // it is in the system tier, and not only in the nightly one
 }
 
 // Project is a Compose project in testdata/compose. It is safe as it is, and unsafe with one variable.

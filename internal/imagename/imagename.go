@@ -52,7 +52,7 @@ func Candidates(image, override string) []string {
 }
 
 // vendorRepositories are those with a stand-in that are not among Docker's official images. Their vendors use several registries.
-var vendorRepositories = []string{"coreos/etcd", "etcd-development/etcd", "valkey/valkey"}
+var vendorRepositories = []string{"apache/kafka", "coreos/etcd", "etcd-development/etcd", "valkey/valkey"}
 
 // mayHaveStandIn reports whether an image is the one that the stand-in with its last name stands for. Another publisher's image of the
 // same server has another entrypoint and other settings.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/etcd"
+	"github.com/capsize-dev/capsize/targets/kafka"
 	"github.com/capsize-dev/capsize/targets/mariadb"
 	"github.com/capsize-dev/capsize/targets/nats"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -34,6 +35,7 @@ func Datastores() []Datastore {
 		{"postgres", postgres.Protocol, postgres.Targets},
 		{"mariadb", mariadb.Protocol, mariadb.Targets},
 		{"rabbitmq", rabbitmq.Protocol, rabbitmq.Targets},
+		{"kafka", kafka.Protocol, kafka.Targets},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"strings"
 	"time"
@@ -43,6 +44,9 @@ type Family struct {
 	// OpenSession is nil unless the servers speak SQL.
 	OpenSession func(context.Context, Server) (Session, error)
 }
+
+// ErrPeerPort is the error of Examine for a port that speaks the protocol, but only to other members. The server's other ports are tried.
+var ErrPeerPort = errors.New("the port serves no clients")
 
 // RejectionTimeout is how long a rejected request is retried while a cluster starts. Some entrypoints create the users only after their
 // server has begun to listen.

@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"slices"
 	"time"
@@ -33,6 +34,7 @@ type server struct {
 	contacted []string       // the nodes to which it has ever been connected
 	protocols map[int]string // by port, where one was recognized
 	secured   []int          // the ports that expect TLS
+	peerPorts []int          // those that speak a datastore's protocol, but not to clients
 
 	datastore  *nodes.Protocol // nil unless it speaks the protocol of one
 	port       int             // of that protocol
@@ -105,7 +107,7 @@ func (in *inspection) observe(ctx context.Context, s *server) error {
 
 func (in *inspection) probe(ctx context.Context, s *server) {
 	ports := slices.DeleteFunc(slices.Clone(s.seen.Ports), func(port int) bool {
-		return s.protocols[port] != "" || in.isPeerPort(port) && port != in.givenPort(s)
+		return s.protocols[port] != "" || slices.Contains(s.peerPorts, port) || in.isPeerPort(port) && port != in.givenPort(s)
 	})
 	found := make([]string, len(ports))
 	isSecured := make([]bool, len(ports))
@@ -182,10 +184,22 @@ func (in *inspection) examine(ctx context.Context, s *server) {
 			s.login = login
 			return
 		}
+		if errors.Is(err, product.ErrPeerPort) {
+			s.passOverPort()
+			return
+		}
 		if i == 0 {
 			s.failure = err
 		}
 	}
+}
+
+// passOverPort undoes identify, so that the server is awaited until another of its ports speaks the protocol.
+func (s *server) passOverPort() {
+	s.peerPorts = append(s.peerPorts, s.port)
+	delete(s.protocols, s.port)
+	s.datastore = nil
+	s.port = 0
 }
 
 func (in *inspection) examineAs(ctx context.Context, s *server, login product.Login) (product.Facts, error) {

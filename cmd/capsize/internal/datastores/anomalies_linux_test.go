@@ -1,0 +1,95 @@
+package datastores
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testtier"
+)
+
+// These simulations load a CPU each, so they do not run beside the trials.
+func TestEachDatastoresAnomalies(t *testing.T) {
+	for _, suite := range datastoretest.All(t) {
+		for i, a := range suite.Anomalies {
+			run := func(name string, test func(*testing.T, datastoretest.Anomaly)) {
+				t.Run(fmt.Sprintf("%s/%d/%s", suite.Name, i+1, name), func(t *testing.T) {
+					testtier.Datastore(t, suite.Name)
+					if !a.IsQuick {
+						testtier.Nightly(t)
+					}
+					test(t, a)
+				})
+			}
+			if a.Target != "" {
+				run("anomaly", wantAnomaly)
+			}
+			run("control", wantValidControl)
+		}
+	}
+}
+
+// simulate returns the results of a target under an anomaly's faults, and the directory of the run.
+func simulate(t *testing.T, a datastoretest.Anomaly, target string, seed int) (harness.Results, string) {
+	t.Helper()
+	out := t.TempDir()
+	arguments := []string{"run", target, "--json", "--runtime", harness.VirtualRuntime, "--seed", fmt.Sprint(seed), "--out", out}
+	if a.Schedule != "" {
+		schedule := filepath.Join(t.TempDir(), "schedule.yaml")
+		if err := os.WriteFile(schedule, []byte(a.Schedule), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		arguments = append(arguments, "--schedule", schedule)
+	}
+
+	res := capsizetest.Run(t, append(arguments, a.Flags...)...)
+	t.Logf("%s with seed %d is %s: %s", target, seed, res.Verdict, res.Reason)
+	if res.Error != "" || res.Divergence != "" {
+		t.Fatal(res.Error, res.Divergence)
+	}
+	return res, filepath.Join(out, res.Run)
+}
+
+// wantAnomaly tries several seeds, because the seed decides whether a fault does the damage.
+func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
+	const seeds = 3
+	for seed := 1; seed <= seeds; seed++ {
+		res, dir := simulate(t, a, a.Target, seed)
+		if !slices.Contains(capsizetest.Anomalies(res), a.Shows) {
+			continue
+		}
+		if !strings.Contains(logsOf(t, dir), a.Log) {
+			t.Errorf("no server has logged %q", a.Log)
+		}
+		return
+	}
+	t.Errorf("no run shows a %s", a.Shows)
+}
+
+func wantValidControl(t *testing.T, a datastoretest.Anomaly) {
+	if res, _ := simulate(t, a, a.Control, 1); res.Verdict != harness.Valid {
+		t.Errorf("the control has the findings %q", capsizetest.Anomalies(res))
+	}
+}
+
+func logsOf(t *testing.T, dir string) string {
+	t.Helper()
+	var logs strings.Builder
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if filepath.Ext(path) == ".log" {
+			logs.WriteString(capsizetest.ReadFile(t, path))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return logs.String()
+}

@@ -1,0 +1,149 @@
+package kafka
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/targets/nodes"
+)
+
+// form waits until the members are one cluster, in which the first member leads and serves.
+func (l listener) form(ctx context.Context, c *nodes.Cluster) error {
+	for _, n := range c.Members() {
+		if err := n.Until(ctx, l.ready); err != nil {
+			return err
+		}
+	}
+	all, err := l.brokersOf(ctx, c)
+	if err != nil {
+		return err
+	}
+
+	first := all[0]
+	client := newClient(style{}, all.routeFrom(first.node))
+	defer func() { _ = client.Close() }()
+	steps := []func(context.Context) error{
+		all.checkMembership,
+		all.checkSettings,
+		client.warmUp,
+		func(ctx context.Context) error { return l.current(ctx, c) },
+		first.lead,
+	}
+	for _, step := range steps {
+		if err := first.node.Until(ctx, func(ctx context.Context, _ *nodes.Node) error { return step(ctx) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkMembership returns nil if every member knows exactly these brokers, each by an address of its own.
+func (all brokers) checkMembership(ctx context.Context) error {
+	for i, b := range all {
+		isSame := func(other *broker) bool { return other.id == b.id || other.address == b.address }
+		if earlier := slices.IndexFunc(all[:i], isSame); earlier >= 0 {
+			return advice.Refuse("the brokers on %s and %s have the same ID or advertise the same address (%s)",
+				all[earlier].node.Name(), b.node.Name(), b.address).
+				Tryf("if they are separate clusters, choose one with %s; otherwise correct node.id or advertised.listeners", remedy.Set("connect"))
+		}
+
+		v, err := b.describe(ctx)
+		if err != nil {
+			return err
+		}
+		for _, id := range slices.Sorted(maps.Keys(v.addresses)) {
+			if len(all.namesOf(id)) == 0 {
+				return advice.Refuse("broker %d (%s) belongs to the cluster, but clients cannot connect to it", id, v.addresses[id]).
+					Tryf("name every broker in %s", remedy.Set("connect"))
+			}
+		}
+		if len(v.addresses) < len(all) {
+			return fmt.Errorf("the cluster of %s has %d of the %d brokers", b.node.Name(), len(v.addresses), len(all))
+		}
+	}
+	return nil
+}
+
+// decisiveSettings decide whether acknowledged records survive.
+var decisiveSettings = []string{
+	minInSync, uncleanElections, "default.replication.factor", offsetsReplicas, transactionReplicas,
+}
+
+// checkSettings refuses a cluster that can acknowledge no write. For a project, it notes the settings that the clients inherit.
+func (all brokers) checkSettings(ctx context.Context) error {
+	first := all[0]
+	config, err := first.configuration(ctx, first.id)
+	if isUnauthorized(err) {
+		first.node.Note("the brokers' defaults are unknown, because the login may not describe their configuration")
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	replicas := min(len(all), maxReplicas)
+	if needed, _ := strconv.Atoi(config[minInSync]); needed > replicas {
+		return advice.Refuse("%s is %d, but the tested topics have %s", minInSync, needed, harness.Counted(replicas, "replica")).
+			Tryf("set %s to at most %d in the brokers' configuration", minInSync, replicas)
+	}
+	if first.node.Cluster().Project() != nil {
+		first.node.Note(describeSettings(config, replicas))
+	}
+	return nil
+}
+
+func describeSettings(config harness.Options, replicas int) string {
+	var pairs []string
+	for _, name := range decisiveSettings {
+		if value, isKnown := config[name]; isKnown {
+			pairs = append(pairs, name+"="+value)
+		}
+	}
+	return fmt.Sprintf("the tested topics have %s, and the brokers have %s", harness.Counted(replicas, "replica"), strings.Join(pairs, ", "))
+}
+
+// warmUp creates the first topic, and then writes a record to another one and reads it. A broker reports that all replicas are in sync
+// before they have begun to fetch, so without that record the first seconds of the load can time out.
+func (c *Client) warmUp(ctx context.Context) error {
+	const key = "warm-up"
+	if _, err := c.locate(ctx, leadingTopic); err != nil {
+		return err
+	}
+	if _, err := c.AppendRecord(ctx, key, 1); err != nil {
+		return err
+	}
+	records, err := c.fetch(ctx, &position{key: key}, 1)
+	if len(records) == 0 {
+		return cmp.Or(err, errors.New("the first record has not been committed"))
+	}
+	return nil
+}
+
+// lead returns nil if the broker leads the first topic, and otherwise requests an election. A busy host can make a broker miss its
+// heartbeats while it starts.
+func (b *broker) lead(ctx context.Context) error {
+	v, err := b.describe(ctx, leadingTopic)
+	if err != nil {
+		return err
+	}
+	p, err := v.led(leadingTopic)
+	if err != nil || p.leader == b.id {
+		return err
+	}
+
+	request := kmsg.NewPtrElectLeadersRequest() // of the preferred replica
+	request.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: string(leadingTopic), Partitions: []int32{0}}}
+	_, err = request.RequestWith(ctx, b)
+	return cmp.Or(err, fmt.Errorf("broker %d leads instead of %s", p.leader, b.node.Name()))
+}

@@ -1,0 +1,2 @@
+# What .ci/run installs on the host, to build the stand-in.
+packages+=(maven)
