@@ -23,11 +23,9 @@ trials:
 projects:
   - name: kafka
     target: kafka
-    unsafe: UNCLEAN=true
-    schedule: |
-      - {at: 2s, for: 16s, fault: "pause:kafka2+kafka3"}
-      - {at: 17s, for: 20s, lane: 1, fault: "kill:kafka1"}
-    time_limit: 42s
+    unsafe: FLUSH_MESSAGES=1000000
+    flags: [--require, durable]
+    time_limit: 30s
     violation: lost
     slow: true
 supervised: [kafka]

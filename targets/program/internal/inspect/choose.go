@@ -346,10 +346,14 @@ func likeliestPort(s *server) int {
 	if foreign := foreignOf(s.Container, s.seen.Ports); foreign != nil {
 		ports = slices.Insert(ports, 0, foreign.port)
 	}
-	if i := slices.IndexFunc(ports, func(port int) bool { return slices.Contains(s.seen.Ports, port) }); i >= 0 {
-		return ports[i]
+	i := slices.IndexFunc(ports, func(port int) bool { return slices.Contains(s.seen.Ports, port) })
+	switch {
+	case i < 0:
+		return 0
+	case s.datastore != nil && (s.protocols[ports[i]] == s.datastore.Name || slices.Contains(s.peerPorts, ports[i])):
+		return s.port // of several listeners, the one that capsize's own client would use
 	}
-	return 0
+	return ports[i]
 }
 
 // membersBehind returns the servers that take part in serving the clients of some servers.

@@ -107,7 +107,7 @@ func TestChoose(t *testing.T) {
 			name: "a datastore that has not come up", services: "haproxy http postgres1, postgres1 http",
 			want: "postgres1 looks like a datastore, but does not respond",
 		},
-		{name: "no client", services: "kafka1 unknown zoo1, zoo1 zookeeper", want: "no client for Kafka's protocol"},
+		{name: "no client", services: "minio1 unknown zoo1, zoo1 zookeeper", want: "no client for S3"},
 		{name: "an unknown protocol", services: "server unknown", want: "does not recognize the protocol of server"},
 	}
 	for _, test := range tests {

@@ -171,3 +171,31 @@ func TestADatastoreIsAskedUntilItHasSaidEverything(t *testing.T) {
 	facts.IsPartial = false
 	expectSettled("with a quorum", true)
 }
+
+func TestAPortForPeersIsPassedOver(t *testing.T) {
+	const peerPort, clientPort = 1000, 2000
+	in := observed(t, plans.Plan{}, "zoo zookeeper")
+	s := in.servers[0]
+	s.datastore.Family.Login = func(product.Launch) product.Login { return product.Login{} }
+	s.datastore.Family.Examine = func(_ context.Context, server product.Server) (product.Facts, error) {
+		if server.Port == peerPort {
+			return product.Facts{}, product.ErrPeerPort
+		}
+		return product.Facts{Name: "ZooKeeper"}, nil
+	}
+	in.started = time.Now()
+	in.forgetFacts()
+
+	in.examine(t.Context(), s)
+	if s.datastore != nil || in.isSettled(s) {
+		t.Fatal("the inspection does not wait for another port")
+	}
+
+	s.seen.Ports = append(s.seen.Ports, clientPort)
+	s.protocols[clientPort] = "zookeeper"
+	in.identify(s)
+	in.examine(t.Context(), s)
+	if s.port != clientPort || !in.isSettled(s) || likeliestPort(s) != clientPort {
+		t.Errorf("clients connect to port %d, and those of the user to %d", s.port, likeliestPort(s))
+	}
+}

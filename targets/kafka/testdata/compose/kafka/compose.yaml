@@ -1,13 +1,13 @@
 # Three brokers and a separate controller, with the vendor's timeouts. As in most public files, port 9092 advertises an address that works
-# only on the host. It requires a login. By default, a partition waits for a replica that has all of its records.
-# With UNCLEAN=true, a stale replica takes over, and acknowledged records are lost.
+# only on the host. It requires a login. By default, each record is fsynced before it is acknowledged.
+# With FLUSH_MESSAGES=1000000, which is closer to Kafka's own default, a power loss of all nodes (unplug:all) loses acknowledged records.
 x-node: &node
   image: apache/kafka:4.1.1
 
 x-settings: &settings
   KAFKA_CONTROLLER_QUORUM_VOTERS: 100@controller:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
-  KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE: ${UNCLEAN:-false}
+  KAFKA_LOG_FLUSH_INTERVAL_MESSAGES: ${FLUSH_MESSAGES:-1}
   KAFKA_LOG_DIRS: /var/lib/kafka/data
   KAFKA_HEAP_OPTS: -Xmx512m
 
