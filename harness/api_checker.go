@@ -97,8 +97,8 @@ type Anomaly struct {
 	// Impossible is the Index of the operation in Witness that has no place in any legal order of the others; -1 if
 	// there is no single one.
 	Impossible int
-	// Count is how many operations of the history were wrong in this way. 0 means 1. If AtLeast is set, there may be
-	// more.
+	// Count is how many operations of the history were wrong in this way, or how many distinct records of a log. 0 means 1.
+	// If AtLeast is set, there may be more.
 	Count   int
 	AtLeast bool
 	Of      int   // how many operations could have been wrong in this way; 0 if that is not known

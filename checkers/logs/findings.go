@@ -31,42 +31,55 @@ const (
 	committedTwice
 )
 
+// unit is what the count of an anomaly counts. Many polls usually report the same record, so most anomalies count distinct records.
+type unit int
+
+const (
+	placements unit = iota // pairs of an offset and a value
+	values                 // whatever their offsets are
+	operations
+)
+
+// recordNoun is the noun of the summaries whose predicate follows "was" or "were".
+const recordNoun = "record"
+
 var kinds = [...]struct {
 	name      string
 	guarantee harness.Guarantee
 	means     string
-	// The summary is the number of wrong operations with the noun, and then the predicate.
+	// The summary is the count with the noun, and then the predicate.
 	noun, predicate string
+	unit            unit
 }{
-	lostWrite: {harness.LostWrite, harness.Durable, "an acknowledged record is missing from the final log", "", ""},
+	lostWrite: {harness.LostWrite, harness.Durable, "an acknowledged record is missing from the final log", "", "", values},
 	conflict: {OffsetConflict, harness.OneOrder, "two different records were reported at the same offset of a log",
-		"operation", "reported a second record at an offset"},
+		recordNoun, "reported at the offset of another record", placements},
 	duplicate: {harness.Duplicate, harness.OneOrder, "one write appears at two offsets of a log",
-		"poll", "delivered a record at a second offset"},
+		recordNoun, "delivered at a second offset", values},
 	phantom: {PhantomRecord, harness.OneOrder, "a subscription delivered a record that no client had written",
-		"poll", "delivered a record that no client had written"},
+		recordNoun, "delivered that no client had written", placements},
 	aborted: {AbortedRead, harness.DefiniteErrors, "a subscription delivered the record of a failed write (G1a)",
-		"poll", "delivered the record of a failed write"},
+		recordNoun, "delivered although the write had failed", values},
 	precommitted: {precommittedRead, harness.OrderedLog, "a poll returned a record of a transaction that had not committed yet",
-		"operation", "polled a record of a transaction that had not committed yet"},
+		recordNoun, "polled before the transaction had committed", values},
 	valueMissing: {missingValue, harness.OrderedLog, "a delete did not find an acknowledged value that no client had deleted",
-		"delete", "did not find an acknowledged value"},
+		"delete", "did not find an acknowledged value", operations},
 	deleteOfPhantom: {phantomDelete, harness.OrderedLog, "a delete succeeded for a value that had not been appended",
-		"delete", "removed a value that had not been appended"},
+		"delete", "removed a value that had not been appended", values},
 	deleteOfAborted: {abortedDelete, harness.DefiniteErrors, "a delete succeeded for a value whose append had failed",
-		"delete", "removed the value of a failed write"},
+		"delete", "removed the value of a failed write", values},
 	offsetWentBack: {OffsetWentBack, harness.OneOrder, "a write got a lower offset than a record that existed before the write began",
-		"write", "got a lower offset than an earlier write"},
+		"write", "got a lower offset than an earlier write", values},
 	skip: {SkippedRecord, harness.Gapless, "a subscription went past a record of the log without delivering it",
-		"poll", "skipped"},
+		recordNoun, "skipped by a subscription", placements},
 	subscriptionWentBack: {SubscriptionWentBack, harness.InOrder, "a subscription repeated an offset, or returned to an earlier one",
-		"poll", "repeated an offset or went back to an earlier one"},
+		"poll", "repeated an offset or went back to an earlier one", operations},
 	beforeStart: {RecordBeforeStart, harness.InOrder, "a subscription delivered a record from before the offset at which it started",
-		"poll", "delivered a record from before the start of the subscription"},
+		recordNoun, "delivered from before the start of a subscription", placements},
 	behindProgress: {prematureProgress, harness.InOrder, "a subscription reported that it had reached an offset, and then delivered a record up to it",
-		"poll", "delivered a record after a progress notification that included it"},
+		recordNoun, "delivered after a progress notification that included the offset", placements},
 	committedTwice: {CommittedTwice, harness.InOrder, "a consumer group delivered a record that it had committed, and committed it again",
-		"poll", "delivered a committed record, which was then committed again"},
+		recordNoun, "delivered and committed a second time", placements},
 }
 
 // Vocabulary returns the names of the anomalies, with their meanings.
@@ -85,22 +98,46 @@ type occurrence struct {
 	example func() example
 }
 
+// recordID identifies a record, whichever operation reported it.
+type recordID struct {
+	log           *log
+	offset, value int64
+}
+
 // findings collects what was wrong in all logs, and what could not be verified.
 type findings struct {
 	occurrences [len(kinds)][]occurrence
-	noted       int                          // wrong records; one operation may have them in several logs
-	lossLeftGap bool                         // a subscription skipped a lost record
-	doubts      map[harness.Guarantee]string // the first reason for not calling a guarantee verified
+	records     [len(kinds)]map[recordID]bool // the distinct wrong records
+	noted       int                           // wrong records; one operation may have them in several logs
+	lossLeftGap bool                          // a subscription skipped a lost record
+	doubts      map[harness.Guarantee]string  // the first reason for not calling a guarantee verified
 
-	acknowledged, delivered, skipped, discarded int
+	acknowledged, delivered, discarded int
 
 	unseen                int  // acknowledged records that are neither known to be kept nor known to be lost
 	unseenIn              *log // the first log with one
 	unexplainedFinalStart bool
 }
 
-// note counts the operation that reported a record as wrong, once for each kind.
+// note adds a wrong record, and the operation that reported it.
 func (f *findings) note(k kind, l *log, r record, example func() example) {
+	f.countRecord(k, l, r)
+	f.blame(k, l, r, example)
+}
+
+func (f *findings) countRecord(k kind, l *log, r record) {
+	id := recordID{log: l, value: r.value}
+	if kinds[k].unit == placements {
+		id.offset = r.offset
+	}
+	if f.records[k] == nil {
+		f.records[k] = map[recordID]bool{}
+	}
+	f.records[k][id] = true
+}
+
+// blame marks the operation that reported a record as wrong, once for each kind.
+func (f *findings) blame(k kind, l *log, r record, example func() example) {
 	f.noted++
 	if all := f.occurrences[k]; len(all) == 0 || all[len(all)-1].wrong != r.op {
 		f.occurrences[k] = append(all, occurrence{l, r.op, example})
@@ -126,7 +163,12 @@ func (f *findings) anomaly(k kind) harness.Anomaly {
 	all := slices.SortedStableFunc(slices.Values(f.occurrences[k]), func(a, b occurrence) int { return a.wrong.Index - b.wrong.Index })
 	all = slices.CompactFunc(all, func(a, b occurrence) bool { return a.wrong == b.wrong })
 
-	a := harness.Anomaly{Name: kinds[k].name, Guarantee: kinds[k].guarantee, Count: len(all), Summary: f.summary(k, len(all))}
+	count := len(f.records[k])
+	if kinds[k].unit == operations {
+		count = len(all)
+	}
+
+	a := harness.Anomaly{Name: kinds[k].name, Guarantee: kinds[k].guarantee, Count: count, Summary: f.summary(k, count)}
 	if k == lostWrite {
 		a.Of = f.acknowledged
 		if f.lossLeftGap {
@@ -168,17 +210,17 @@ func worthProving(all []occurrence) []occurrence {
 }
 
 func (f *findings) summary(k kind, count int) string {
-	if k == lostWrite {
-		verb := "were"
-		if count == 1 {
-			verb = "was"
-		}
-		return fmt.Sprintf("%s of %s %s lost", harness.Number(count), harness.Counted(f.acknowledged, "acknowledged write"), verb)
+	verb := "were"
+	if count == 1 {
+		verb = "was"
 	}
 
-	text := harness.Counted(count, kinds[k].noun) + " " + kinds[k].predicate
-	if k == skip {
-		text += " " + harness.Counted(f.skipped, "record")
+	switch subject := harness.Counted(count, kinds[k].noun); {
+	case k == lostWrite:
+		return fmt.Sprintf("%s of %s %s lost", harness.Number(count), harness.Counted(f.acknowledged, "acknowledged write"), verb)
+	case kinds[k].noun == recordNoun:
+		return subject + " " + verb + " " + kinds[k].predicate
+	default:
+		return subject + " " + kinds[k].predicate
 	}
-	return text
 }

@@ -115,6 +115,22 @@ func (f *findings) noteGaps(l *log, gaps []gap, order []record, lost map[int64]b
 			f.noteSkip(l, g, order[skipped[0]], len(skipped), deliveries)
 		}
 	}
+	f.countSkipped(l, gaps, order, notLost)
+}
+
+// countSkipped counts the records at some ascending positions that are in any gap. It visits each once, however many gaps overlap.
+func (f *findings) countSkipped(l *log, gaps []gap, order []record, positions []int) {
+	counted := 0 // the position up to which that is done
+	for _, g := range slices.SortedFunc(slices.Values(gaps), func(a, b gap) int { return cmp.Compare(a.from, b.from) }) {
+		if g.to <= counted {
+			continue
+		}
+		g.from = max(g.from, counted)
+		for _, at := range g.among(positions) {
+			f.countRecord(skip, l, order[at])
+		}
+		counted = g.to
+	}
 }
 
 // among returns those of some ascending positions that are in the gap.
@@ -131,8 +147,7 @@ func (f *findings) noteSkip(l *log, g gap, first record, count int, deliveries d
 	} else if other := deliveries.latest[first.value]; l.kafka && other != nil && other.offset == first.offset {
 		first = *other
 	}
-	f.skipped += count
-	f.note(skip, l, after, func() example {
+	f.blame(skip, l, after, func() example {
 		what := "a record: " + l.describe(first)
 		if count > 1 {
 			what = harness.Counted(count, "record") + ", starting with " + l.describe(first)

@@ -40,6 +40,11 @@ func acknowledgedWrites(in Input) (count int) {
 			count++
 		}
 	}
+	for _, f := range in.Results.Findings {
+		if f.Name == harness.LostWrite { // a transaction may write several records of a log, and each counts as lost
+			count = max(count, f.Of)
+		}
+	}
 	return count
 }
 
