@@ -96,8 +96,9 @@ func (a *audit) mention(name string, wrong int32, show func() example) *flaw {
 func (a *audit) operations(some ...int32) []Operation {
 	some = slices.DeleteFunc(some, func(i int32) bool { return i < 0 })
 	slices.Sort(some)
+	some = slices.Compact(some)
 	var ops []Operation
-	for _, i := range slices.Compact(some) {
+	for _, i := range some {
 		op, o := a.op(i), a.object.Ops[i]
 		wrote := func(w int32) bool { return a.object.Ops[w].Kind != linear.Read && a.object.Ops[w].Value == o.From }
 		if o.Kind == linear.CAS && o.From != absent && !slices.ContainsFunc(some, wrote) {
