@@ -174,6 +174,9 @@ func words(guarantees []Guarantee) []string {
 // that goes back in time. They still break what the user requires.
 //
 // The kinds "unplug" and "wipe" stand for their effects, so they also cover a user's fault that loses unsynced writes or erases disks.
+//
+// A fault that skews clocks, such as "clock", explains only the loss of writes during the skew and for as long after the heal as a clock
+// was ahead. It covers earlier writes only if Window is positive.
 type Exclusion struct {
 	Fault string `json:"fault"` // the kind, without a selector: "unplug"
 	// Window is the age of the oldest write that the fault may lose; 0 means any age.

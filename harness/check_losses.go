@@ -78,9 +78,9 @@ func (all losses) first() time.Duration {
 // excuses a requirement too. An exclusion excuses only a promise.
 func (res *Results) excuseLosses(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
 	h := rec.History
-	isLegal := func(ops []history.Pair) bool {
-		check, _ := runChecker(WithVerdictOnly(ctx), checker, history.History{Pairs: ops}, budget)
-		return check.Verdict == Valid
+	check := func(ops []history.Pair) Verdict {
+		_, verdict := runChecker(WithVerdictOnly(ctx), checker, history.History{Pairs: ops}, budget)
+		return verdict
 	}
 
 	wiped := majorityWipes(rec)
@@ -92,7 +92,7 @@ func (res *Results) excuseLosses(ctx context.Context, rec Recorded, checker Chec
 
 		promised := f.Breaks(res.Promises) != ""
 		if len(wiped) > 0 {
-			unexplained := wiped.unexplained(f, h, isLegal)
+			unexplained := wiped.unexplained(f, h, check)
 			f.Erased = len(unexplained) == 0
 			if !f.Erased && (promised || f.Breaks(res.Require.Guarantees) != "") {
 				res.showUnexplained(f, unexplained, h, "the disks of a majority of the nodes were wiped")
@@ -104,7 +104,7 @@ func (res *Results) excuseLosses(ctx context.Context, rec Recorded, checker Chec
 			if f.Erased || f.Excluded != nil || !promised || len(excluded) == 0 {
 				continue
 			}
-			if unexplained := slices.Concat(wiped, excluded).unexplained(f, h, isLegal); len(unexplained) > 0 {
+			if unexplained := slices.Concat(wiped, excluded).unexplained(f, h, check); len(unexplained) > 0 {
 				res.showUnexplained(f, unexplained, h, fmt.Sprintf("the promises of %s do not cover %s", res.Target, e))
 				continue
 			}
@@ -130,7 +130,7 @@ func (f *Finding) mayFollowFromLoss() bool {
 }
 
 // unexplained returns the wrong operations of a finding that no loss explains, sorted by Index.
-func (all losses) unexplained(f *Finding, h history.History, isLegal func([]history.Pair) bool) []int {
+func (all losses) unexplained(f *Finding, h history.History, check func([]history.Pair) Verdict) []int {
 	example := Proof{Wrong: f.Impossible}
 	for _, op := range f.Ops {
 		example.Ops = append(example.Ops, op.Index)
@@ -144,14 +144,17 @@ func (all losses) unexplained(f *Finding, h history.History, isLegal func([]hist
 	for _, proof := range append([]Proof{example}, f.Proofs...) {
 		ops := operationsOf(proof, h)
 		explains := func(l loss) bool {
+			if l.isSkew() {
+				return !blamesFailure && l.skewExplains(f, ops, check)
+			}
 			// A loss cannot make a failed write take effect, but it can look the same: a lock is free after a failed release.
-			return l.liesWithin(ops) && (!blamesFailure || isLegal(l.survivors(ops)))
+			return l.liesWithin(ops) && (!blamesFailure || check(l.survivors(ops)).Validity == Valid)
 		}
 		if !slices.ContainsFunc(all, explains) {
 			wrong = append(wrong, proof.Wrong)
 		}
 	}
-	// A lost write must itself precede the fault. This covers all of them, while a finding keeps only some proofs.
+	// A lost write must itself be one that the fault may undo. This covers all of them, while a finding keeps only some proofs.
 	for _, index := range f.Wrong {
 		op := h.Find(index)
 		if f.Guarantee != Durable || op == nil || !op.Stores() || op.Input == nil {
@@ -184,8 +187,12 @@ func (l loss) survivors(proof []history.Pair) []history.Pair {
 	})
 }
 
-// mayUndo reports whether an operation was invoked before the loss, and recently enough to be lost in it.
+// mayUndo reports whether an operation was invoked before the loss, and recently enough to be lost in it. Clock skew
+// has its own rule.
 func (l loss) mayUndo(op *history.Pair) bool {
+	if l.isSkew() {
+		return l.mayLoseToSkew(op)
+	}
 	recent := l.window == 0 || !op.Returned() || op.Return >= l.strike.Began-l.window
 	return op.Call <= l.strike.Start && recent
 }

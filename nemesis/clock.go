@@ -93,9 +93,12 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 		return harness.Injection{}, err
 	}
 	shifts := map[string]harness.ClockShift{}
+	effects := history.Effects{ShiftsClocks: true}
 	var details []string
 	for _, name := range names(chosen) {
 		shifts[name] = c.by.draw(rng)
+		effects.ClockAhead = max(effects.ClockAhead, shifts[name].Offset)
+		effects.ClockDrift = max(effects.ClockDrift, shifts[name].Drift)
 		detail := offsetText(shifts[name].Offset)
 		if c.by.Drift != 0 {
 			detail = fmt.Sprintf("drifting by %+.6g%%", 100*c.by.Drift)
@@ -109,7 +112,7 @@ func (c clock) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 	}
 	first := clocksOf(ctx, chosen) // by the heal, another fault may have taken a server down
 	return harness.Injection{
-		Nodes: names(shifted), Detail: strings.Join(details, ", "), Effects: history.Effects{ShiftsClocks: true},
+		Nodes: names(shifted), Detail: strings.Join(details, ", "), Effects: effects,
 		Prerequisites: onWrites,
 		Heal:          func(ctx context.Context) error { return setRight(ctx, shifted) },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {

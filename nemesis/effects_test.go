@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // A stored run must get the same verdict and reports as a new run with the same faults.
@@ -26,6 +29,9 @@ func TestFaultsDeclareTheEffectsThatOldRecordsGet(t *testing.T) {
 				return // it may be newer than those records
 			}
 			compared++
+			// An old record has the size of a skew only as text.
+			want.ClockAhead = injection.Effects.ClockAhead
+			want.ClockDrift = injection.Effects.ClockDrift
 			if injection.Effects != want {
 				t.Errorf("%s declares %+v, but an old record of it gets %+v", f.Name(), injection.Effects, want)
 			}
@@ -43,6 +49,23 @@ func TestEveryFaultDeclaresPrerequisites(t *testing.T) {
 			mustHeal(t, injection)
 			if injection.Prerequisites == (history.Prerequisites{}) {
 				t.Errorf("%s does not say what must happen before its damage can show", f.Name())
+			}
+		})
+	}
+}
+
+func TestAClockDeclaresHowFarAheadItGets(t *testing.T) {
+	for shift, want := range map[harness.ClockShift]history.Effects{
+		{Offset: time.Minute}:  {ShiftsClocks: true, ClockAhead: time.Minute},
+		{Offset: -time.Minute}: {ShiftsClocks: true},
+		{Drift: 0.1}:           {ShiftsClocks: true, ClockDrift: 0.1},
+		{Drift: -0.1}:          {ShiftsClocks: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			injection := strike(t, nemesis.Clock("one", shift), newCluster(3), 1)
+			mustHeal(t, injection)
+			if injection.Effects != want {
+				t.Errorf("%+v declares %+v, want %+v", shift, injection.Effects, want)
 			}
 		})
 	}

@@ -2,6 +2,7 @@ package history
 
 import (
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/internal/faultname"
 )
@@ -36,6 +37,10 @@ type Effects struct {
 	Stalls bool `json:"stalls,omitempty"`
 	// ShiftsClocks means that the nodes' wall clocks are skewed, and with them the timestamps in their logs.
 	ShiftsClocks bool `json:"shifts_clocks,omitempty"`
+	// ClockAhead is the largest offset by which a clock was set ahead. It is 0 if none was, and in the records of earlier releases.
+	ClockAhead time.Duration `json:"clock_ahead_ns,omitempty"`
+	// ClockDrift is the highest rate at which a clock gained time until the heal: 0.01 is one percent. It is 0 if none did.
+	ClockDrift float64 `json:"clock_drift,omitempty"`
 	// Partitions means that links between nodes are cut for the whole duration of the fault, and then restored together.
 	Partitions bool `json:"partitions,omitempty"`
 	// Shape is the shape that a mixed partition chose, such as "leader". It is "" for any other fault.
