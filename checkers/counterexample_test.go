@@ -110,7 +110,7 @@ func flawOf(model string, a harness.Anomaly, all []history.Pair, lie history.Pai
 		return "operations that are not shown would make them valid"
 	case observes(lie) && !shown[lie.Index]:
 		return "the falsified read is not shown"
-	case first && !slices.Contains(blamesTheWrite, a.Name) && !fitsWithHelp(model, justBefore(all, all[wrong].End), required):
+	case first && !isShownLater(a.Name) && !fitsWithHelp(model, justBefore(all, all[wrong].End), required):
 		return "the operations were invalid before the wrong one completed"
 	}
 	if problem := flawOfSentence(a, all[wrong]); problem != "" {
@@ -133,6 +133,11 @@ func justBefore(all []history.Pair, event int) (before []history.Pair) {
 		}
 	}
 	return before
+}
+
+// isShownLater reports whether an anomaly shows only after its wrong operation has completed. A dirty read looks correct until the rollback.
+func isShownLater(name string) bool {
+	return slices.Contains(blamesTheWrite, name) || name == linearizable.DirtyRead
 }
 
 // blamesTheWrite are the anomalies whose wrong operation is a write, although a read shows them.

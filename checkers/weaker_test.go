@@ -129,7 +129,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				1 ok read 2
 				2 invoke read final
 				2 ok read 1 final`,
-			"1 of 1 indeterminate write was read and then lost", nil,
+			"1 of 2 reads returned an indeterminate write that was rolled back", nil,
 		},
 		{
 			"a compare-and-set overwrites a newer value", "cas-register", `

@@ -11,6 +11,9 @@ import (
 
 // This file is about an [Application] whose reads are behind its writes for a while, because of a cache, a replica or a worker.
 
+// dirtyRead is the name of the anomaly of a read that returned a write which was later rolled back.
+const dirtyRead = "dirty read"
+
 // delayChecker is a [Checker] that can tell the effects of a delay from other anomalies.
 type delayChecker interface {
 	LagChecker
@@ -54,7 +57,11 @@ func (res *Results) judgeDelays(rec Recorded, checker Checker) {
 	if rec.Info.Application == nil || !knowsDelays || main.Verdict != Invalid {
 		return
 	}
-	isDelay := func(f Finding) bool { return delays.MayBeDelay(f.Name) }
+	isDelay := func(f Finding) bool {
+		// A replica that lags can look like a rollback to a read, but not to a compare-and-set.
+		isUndone := f.Name == dirtyRead && f.Breaks([]Guarantee{LinearizableWrites}) != ""
+		return delays.MayBeDelay(f.Name) && !isUndone
+	}
 	if !slices.ContainsFunc(res.Findings, isDelay) || main.Weaker[Durable] == Invalid || delays.Lags(rec.History) {
 		return
 	}

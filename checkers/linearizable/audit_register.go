@@ -21,6 +21,7 @@ type registerAudit struct {
 	// mismatches holds the compare-and-sets whose condition failed, by the identity of the value that they did not write. It is nil
 	// until it is needed.
 	mismatches map[any]int32
+	rollbacks  map[value]rollback // the indeterminate writes that were read and then undone
 }
 
 // slowestWrites are two values, of those whose writes were called by some time: the last ones to be in place.
@@ -51,6 +52,7 @@ func (a *audit) auditRegister() (whole bool) {
 	r.sortPlaced()
 	r.findSlowest()
 	r.link()
+	r.findRollbacks()
 	for i := range a.object.Ops {
 		switch o := &a.object.Ops[i]; o.Kind {
 		case linear.Read:
@@ -77,6 +79,9 @@ func (r *registerAudit) read(i int32) {
 	case o.Return < v.called:
 		r.note(FutureRead, i, func() example { return r.future(i, v.writer) })
 		return
+	}
+	if r.isRolledBack(o.Value) {
+		r.note(DirtyRead, i, func() example { return r.dirty(i) })
 	}
 	if newer := r.newer(o.Value, o.Call); newer != absent {
 		f := r.note(StaleRead, i, func() example { return r.older(i, o.Value, r.witnessOf(newer, o.Call), newer) })
@@ -162,27 +167,31 @@ func (r *registerAudit) write(i int32) {
 	}
 }
 
-// mismatch looks for a reason why a compare-and-set did not find the value that it expected.
 func (r *registerAudit) mismatch(i int32) {
+	if r.isSpurious(i) && !r.isRolledBack(r.object.Ops[i].Value) {
+		r.note(SpuriousFailure, i, func() example { return r.spurious(i) })
+	}
+}
+
+// isSpurious reports whether no write explains why a compare-and-set did not find the value that it expected.
+func (r *registerAudit) isSpurious(i int32) bool {
 	o := &r.object.Ops[i]
 	v := &r.values[o.Value]
 	if v.twice || v.writer < 0 || v.placed >= o.Call {
-		return
+		return false
 	}
 	n := sort.Search(len(r.slowest), func(n int) bool { return r.slowest[n].called >= o.Return })
 	if n == 0 {
-		return
+		return false
 	}
 	other := r.slowest[n-1].last
 	if other == o.Value {
 		other = r.slowest[n-1].second
 	}
-	if other == absent || r.settled(other) < v.called {
-		r.note(SpuriousFailure, i, func() example { return r.spurious(i) })
-	}
+	return other == absent || r.settled(other) < v.called
 }
 
-// findSlowest prepares mismatch.
+// findSlowest prepares isSpurious.
 func (r *registerAudit) findSlowest() {
 	now := slowestWrites{last: absent, second: absent}
 	for i := range r.object.Ops {

@@ -29,7 +29,7 @@ func (c checker) Lags(h history.History) bool {
 // MayBeDelay reports whether writes that become visible late, and in any order, can cause the anomaly with a name.
 func (c checker) MayBeDelay(anomaly string) bool {
 	switch anomaly {
-	case StaleRead, MissedOwnWrite, NonMonotonicRead, CountDown, FalseEmpty, SpuriousFailure, Reordered, IncompatibleOrders,
+	case StaleRead, DirtyRead, MissedOwnWrite, NonMonotonicRead, CountDown, FalseEmpty, SpuriousFailure, Reordered, IncompatibleOrders,
 		CausalityViolation, PhantomIncrement, NonSequential, NonLinearizable:
 		return c.spec.isQueue() || c.Convergence() != nil // a lock has no final state that could have caught up
 	}

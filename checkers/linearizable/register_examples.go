@@ -94,9 +94,9 @@ func (r *registerAudit) gone(write, shown int32) example {
 	}
 }
 
-// spurious explains a compare-and-set that did not find the value that was there. Other writes that might seem to have
-// replaced the value are shown with the operations that prove that they came earlier.
-func (r *registerAudit) spurious(i int32) example {
+// spuriousProof returns the operations that show that a compare-and-set should have found its value. Other writes that might seem to
+// have replaced the value come with the operations that prove that they came earlier.
+func (r *registerAudit) spuriousProof(i int32) []int32 {
 	mismatch := &r.object.Ops[i]
 	v := &r.values[mismatch.Value]
 	proof := []int32{v.writer, v.placer, i}
@@ -106,10 +106,14 @@ func (r *registerAudit) spurious(i int32) example {
 			proof = append(proof, int32(w), r.values[o.Value].placer)
 		}
 	}
+	return proof
+}
 
-	op, write := r.op(i), r.op(v.writer)
+// spurious explains a compare-and-set that did not find the value that was there.
+func (r *registerAudit) spurious(i int32) example {
+	op, write := r.op(i), r.op(r.values[r.object.Ops[i].Value].writer)
 	return example{
-		ops:      r.operations(proof...),
+		ops:      r.operations(r.spuriousProof(i)...),
 		sentence: fmt.Sprintf("%s, although %s had taken effect and had not been overwritten.", &op, write.Title()),
 		missed:   new(write.Recorded.Index),
 	}

@@ -121,16 +121,22 @@ func (r *registerAudit) sortPlaced() {
 	}
 }
 
-// link finds the chains of values that compare-and-sets made of each other.
-func (r *registerAudit) link() {
-	heirs, linked := map[value]value{}, make([]bool, len(r.values))
-	for _, v := range r.placed { // of several compare-and-sets that replaced a value the first one was right
-		if from, replaced := r.from(v); replaced {
+// heirs returns what a compare-and-set made of each value. If several replaced a value, the first one was right.
+func (r *registerAudit) heirs() map[value]value {
+	heirs := map[value]value{}
+	for _, v := range r.placed {
+		if from, replaced := r.from(v); replaced && !r.isRolledBack(v) {
 			if first, several := heirs[from]; !several || r.ranked && r.values[v].revision < r.values[first].revision {
 				heirs[from] = v
 			}
 		}
 	}
+	return heirs
+}
+
+// link finds the chains of values that compare-and-sets made of each other.
+func (r *registerAudit) link() {
+	heirs, linked := r.heirs(), make([]bool, len(r.values))
 	for n := range r.values {
 		var path []value
 		for v, more := value(n), true; more && !linked[v]; v, more = r.from(v) {
@@ -193,6 +199,7 @@ func (r *registerAudit) isNewer(newer, older value) bool {
 }
 
 // newer returns the first value to be in place before a time that is newer than another one; absent if there is none.
+// A value that was rolled back does not count.
 func (r *registerAudit) newer(than value, at int64) value {
 	called := r.values[than].called
 	first := sort.Search(len(r.placed), func(n int) bool { return r.values[r.placed[n]].placed > called })
@@ -200,7 +207,7 @@ func (r *registerAudit) newer(than value, at int64) value {
 		if r.values[v].placed >= at {
 			break
 		}
-		if v != than && r.isNewer(v, than) {
+		if v != than && r.isNewer(v, than) && !r.isRolledBack(v) {
 			return v
 		}
 	}

@@ -47,6 +47,7 @@ var summaries = map[string]struct {
 	of      func(counts) int
 }{
 	StaleRead:        {"read", true, "stale", counts.read},
+	DirtyRead:        {"read", false, "returned an indeterminate write that was rolled back", counts.read},
 	PhantomRead:      {"read", false, "returned a value that was never written", counts.read},
 	FutureRead:       {"read", false, "returned a value before it was written", counts.read},
 	MissedOwnWrite:   {"read", false, "missed the process's own earlier write", counts.read},

@@ -42,13 +42,46 @@ func (r *run) findWeaker(ctx context.Context) {
 			continue
 		}
 		validity, key := r.haveAll(ctx, g)
-		if validity == harness.Invalid && !r.provenByLoss(ctx, key, g) && !r.provenByExample(ctx, g) && !r.proveWeaker(ctx, key, g) {
+		if validity == harness.Invalid && !r.attribute(ctx, key, g) {
 			validity = harness.Unknown
 		}
 		r.weaker[g] = validity
 	}
 	r.weaker[harness.Sequential] = r.findSequential(ctx)
 	r.explainEnd()
+}
+
+// attribute finds or adds a finding for a guarantee that a key breaks, and reports whether that succeeded.
+func (r *run) attribute(ctx context.Context, key int, g harness.Guarantee) bool {
+	return r.provenByLoss(ctx, key, g) || r.provenByDirtyRead(ctx, key, g) || r.provenByExample(ctx, g) || r.proveWeaker(ctx, key, g)
+}
+
+// provenByDirtyRead reports whether the writes of a key fail to be linearizable only because of dirty reads. It then notes that in
+// their finding, whose example may be one that breaks less.
+func (r *run) provenByDirtyRead(ctx context.Context, key int, g harness.Guarantee) bool {
+	at := slices.IndexFunc(r.found, func(a harness.Anomaly) bool { return a.Name == DirtyRead })
+	if g != harness.LinearizableWrites || at < 0 {
+		return false
+	}
+
+	v := r.view(r.workers[0], key, true)
+	clean := *v.object
+	clean.Ops = nil
+	var positions []int32
+	for i, op := range v.object.Ops {
+		if _, isDirty := slices.BinarySearch(r.found[at].Wrong, v.pair(int32(i)).Index); !isDirty {
+			clean.Ops = append(clean.Ops, op)
+			positions = append(positions, int32(i))
+		}
+	}
+	rest := v
+	rest.object = &clean
+	rest.pair = func(i int32) *history.Pair { return v.pair(positions[i]) }
+	if r.decideAgain(ctx, &rest, rest.oldReads()) != linear.Legal {
+		return false
+	}
+	r.found[at].Also = append(slices.Clone(r.found[at].Also), g)
+	return true
 }
 
 // skips reports whether a weaker guarantee is left undecided, and notes that for a long history. Durability never is, because lost data
