@@ -14,11 +14,28 @@ import (
 type Served struct {
 	Reads  Sides `json:"reads"`
 	Writes Sides `json:"writes"`
-	// StoppedMS is the total time in which the healthy nodes served no writes. It is nil if they were sent none. In a partial partition,
-	// all nodes count as healthy.
+	// StoppedMS is the total time in which the healthy nodes served no writes, not even slow ones. It is nil if they were sent none. In a
+	// partial partition, all nodes count as healthy.
 	StoppedMS *float64 `json:"stopped_ms"`
 	// UntilHeal is true if the writes had stopped for longer than a usual failover when the fault was healed.
 	UntilHeal bool `json:"stopped_until_heal,omitempty"`
+	// Outage is nil if the nodes that the fault spared had no clients. Earlier releases did not record it.
+	Outage *WriteOutage `json:"write_outage,omitempty"`
+}
+
+// WriteOutage is the longest time in which requests failed or waited, and no node that a fault spared acknowledged a write. Unlike
+// [FaultResult].OthersWriteMS, it leaves out the time in which the clients sent nothing.
+type WriteOutage struct {
+	LengthMS  float64 `json:"length_ms"`
+	UntilHeal bool    `json:"until_heal,omitempty"` // only the heal ended it
+}
+
+func writeOutageOf(all availability.Outages) *WriteOutage {
+	// Some write is usually in progress at the heal, so a short outage at that moment says nothing.
+	if all.AtEnd > max(all.Longest, recoveredFor) || all.AtEnd > 0 && !all.HadWrite {
+		return &WriteOutage{LengthMS: milliseconds(all.AtEnd), UntilHeal: true}
+	}
+	return &WriteOutage{LengthMS: milliseconds(max(all.Longest, all.AtEnd))}
 }
 
 // LongOutage identifies the fault on a minority during which the healthy majority served no writes for much longer than a failover takes.
@@ -81,6 +98,9 @@ func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time
 		}
 	}
 	served := Served{Reads: sides(availability.Reads), Writes: sides(availability.Writes)}
+	if timeline.Count(others) > 0 {
+		served.Outage = writeOutageOf(timeline.Outages(others, s.Start, heal))
+	}
 
 	healthy := others
 	if isPartial(s, info) {

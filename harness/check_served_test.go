@@ -199,3 +199,87 @@ func TestALongOutageOfTheHealthyMajority(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutageIsTheTimeInWhichRequestsFailedOrWaited(t *testing.T) {
+	slow := response{outcome: history.OK, latency: 500 * ms}
+	failover := func(during, after response) func(time.Duration) response {
+		return func(since time.Duration) response {
+			if since < 13*time.Second {
+				return during
+			}
+			return after
+		}
+	}
+	longWait := func(since time.Duration) response {
+		if since < time.Second {
+			return response{outcome: history.OK, latency: 13 * time.Second}
+		}
+		return slow
+	}
+
+	for name, c := range map[string]struct {
+		respond   func(sinceFault time.Duration) response
+		lengthMS  float64
+		untilHeal bool
+	}{
+		"no outage":                    {failover(quick, quick), 0, false},
+		"only slow responses":          {failover(slow, slow), 500, false},
+		"timeouts":                     {failover(blocks, quick), 13_000, false},
+		"rejections":                   {failover(rejects, quick), 13_000, false},
+		"timeouts, then slow writes":   {failover(blocks, slow), 13_500, false},
+		"a long wait, and slow writes": {longWait, 13_000, false},
+		"no failover":                  {failover(rejects, blocks), 30_000, true},
+	} {
+		for _, operations := range [][]string{{"write"}, {"write", "read"}} {
+			h := serving(operations, func(_, _ string, since time.Duration) response { return c.respond(since) })
+			res := servedIn(h, threeNodes)
+			got := res.Faults[0].Served
+
+			const slackMS = 1100 // a read can add to the wait for the next write
+			isAsLong := func(ms float64) bool { return ms >= c.lengthMS-50 && ms <= c.lengthMS+slackMS }
+			if !isAsLong(got.Outage.LengthMS) || !isAsLong(*got.StoppedMS) || got.Outage.UntilHeal != c.untilHeal || got.UntilHeal != c.untilHeal {
+				t.Errorf("%s, with %v: want %v ms, got %s", name, operations, c.lengthMS, text(got))
+			}
+			if isLong := c.lengthMS > 10_000; (res.LongOutage != nil) != isLong {
+				t.Errorf("%s, with %v: long outage %s", name, operations, text(res.LongOutage))
+			}
+		}
+	}
+}
+
+func TestAGapBetweenRequestsIsNoOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		outcomes []history.Type // of one write a second
+		want     WriteOutage
+	}{
+		"all succeed":         {[]history.Type{history.OK, history.OK, history.OK, history.OK}, WriteOutage{LengthMS: 200}},
+		"one fails":           {[]history.Type{history.OK, history.Fail, history.OK, history.OK}, WriteOutage{LengthMS: 400}},
+		"two fail in a row":   {[]history.Type{history.OK, history.Fail, history.Fail, history.OK}, WriteOutage{LengthMS: 1400}},
+		"the last three fail": {[]history.Type{history.OK, history.Fail, history.Fail, history.Fail}, WriteOutage{LengthMS: 2200, UntilHeal: true}},
+		"none is sent":        {nil, WriteOutage{}},
+	} {
+		var h history.History
+		call(&h, "read", "n2", faultStart, faultStart+ms, history.OK)
+		for i, outcome := range c.outcomes {
+			at := faultStart + time.Duration(i+1)*time.Second
+			call(&h, "write", "n2", at, at+200*ms, outcome)
+		}
+		struckBetween(&h, faultStart, faultEnd)
+
+		if got := servedIn(h, threeNodes).Faults[0].Served.Outage; *got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, *got, c.want)
+		}
+	}
+}
+
+func TestWritesHaveNotStoppedWhileANodeThatServesIsIdle(t *testing.T) {
+	var h history.History
+	for at := faultStart; at < faultEnd+2*time.Second; at += time.Second {
+		call(&h, "write", "n2", at, at+time.Second, history.Info)
+		call(&h, "write", "n3", at, at+2*ms, history.OK)
+	}
+	struckBetween(&h, faultStart, faultEnd+100*ms)
+	if got := servedIn(h, threeNodes).Faults[0].Served; *got.StoppedMS > 10 {
+		t.Errorf("got %s", text(got))
+	}
+}

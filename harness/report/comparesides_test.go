@@ -62,6 +62,7 @@ func partitioned(isolated minority, length, outage, writeLatency time.Duration) 
 	return Input{Info: info, History: h, Results: results}
 }
 
+// usualPartition has a write outage of 954 ms: the last rejected write is sent after 950 ms, and it and the next one take 2 ms each.
 func usualPartition(isolated minority) Input {
 	return partitioned(isolated, 6*time.Second, time.Second, 2*time.Millisecond)
 }
@@ -98,13 +99,13 @@ func threeChoices() *Comparison {
 
 func TestEveryFormShowsBothSides(t *testing.T) {
 	c := threeChoices()
-	const answer = "Under a network partition, cp was correct, with a write outage of 1.0 s, but gave up reads and writes on the minority side; " +
+	const answer = "Under a network partition, cp was correct, with a write outage of 954 ms, but gave up reads and writes on the minority side; " +
 		"ap served both sides, but lost writes."
 	if c.Answer != answer {
 		t.Errorf("the answer is %q", c.Answer)
 	}
 	for i, want := range []string{
-		`^cp gave up reads and writes on the minority side; it kept consistency, and the majority's writes paused for 1.0 s; ` +
+		`^cp gave up reads and writes on the minority side; it kept consistency, and the majority's writes paused for 954 ms; ` +
 			`without a partition, a write takes 2 ms\..* cp/local served reads on both sides, but returned 59 stale reads in a partition\.$`,
 		`^ap gave up durability \(it lost 59 writes in a partition, by design\); it kept reads and writes on the minority side, and `,
 	} {
@@ -233,9 +234,9 @@ func TestARepeatDoesNotHideTheLongOutageOfAnInconclusiveRun(t *testing.T) {
 
 func TestARecommendationNeedsThirtySimulatedRuns(t *testing.T) {
 	for passed, want := range map[int]struct{ answer, cell string }{
-		0:  {"kv was correct, with a write outage of 1.0 s, but was not searched.", "– not tested"},
-		29: {"kv was correct, with a write outage of 1.0 s, but was hardly searched (29 simulated runs).", "~ hardly searched (29 runs)"},
-		30: {"choose kv: it was correct, with a write outage of 1.0 s.", "✓ 30 runs (failure rate ≤9.6%)"},
+		0:  {"kv was correct, with a write outage of 954 ms, but was not searched.", "– not tested"},
+		29: {"kv was correct, with a write outage of 954 ms, but was hardly searched (29 simulated runs).", "~ hardly searched (29 runs)"},
+		30: {"choose kv: it was correct, with a write outage of 954 ms.", "✓ 30 runs (failure rate ≤9.6%)"},
 	} {
 		target := targetWith("kv", usualPartition(minority{}))
 		target.Search = &Search{Passed: make([]uint64, passed)}
@@ -265,7 +266,7 @@ func TestSettingsWithoutAPromiseAreNamedBesideTheChoice(t *testing.T) {
 		}
 		c.Finish()
 
-		if want = "For locks, choose kv: it was correct, with a write outage of 1.0 s; " + want; c.Answer != want {
+		if want = "For locks, choose kv: it was correct, with a write outage of 954 ms; " + want; c.Answer != want {
 			t.Errorf("got %q, want %q", c.Answer, want)
 		}
 	}
@@ -289,7 +290,7 @@ func TestARecommendationHasTheConfigurationAndTheVendorsOutage(t *testing.T) {
 			t.Errorf("the %s lacks the configuration: %s", form, text)
 		}
 	}
-	if want := "with a write outage of 1.0 s (4.0 s with the vendor's timeouts)."; !strings.HasSuffix(c.Answer, want) {
+	if want := "with a write outage of 954 ms (4.0 s with the vendor's timeouts)."; !strings.HasSuffix(c.Answer, want) {
 		t.Errorf("the answer is %q", c.Answer)
 	}
 }

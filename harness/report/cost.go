@@ -46,8 +46,8 @@ func (c *Compared) sumUpCost(runs []measurement) {
 	for _, m := range runs {
 		writes = append(writes, m.writes.P99)
 		reads = append(reads, m.reads.P99)
-		if m.hasOutage {
-			gaps = append(gaps, m.outageMS)
+		if gap, isKnown := longestOutage(m.faults, writeGap); isKnown {
+			gaps = append(gaps, gap)
 		}
 		if m.recovery != (harness.Recovery{}) {
 			recoveries = append(recoveries, m.recovery)

@@ -64,7 +64,7 @@ type measurement struct {
 	service
 	reads     harness.Latency
 	writes    harness.Latency
-	outageMS  float64 // see longestOutage
+	outageMS  float64 // see writeOutage
 	hasOutage bool
 	recovery  harness.Recovery
 }
@@ -72,7 +72,7 @@ type measurement struct {
 func measure(in Input) measurement {
 	reads, writes := latency.BeforeFaults(in.History)
 	m := measurement{in: in, service: serviceOf(in), reads: harness.Latency(reads), writes: harness.Latency(writes)}
-	m.outageMS, m.hasOutage = longestOutage(m.faults)
+	m.outageMS, m.hasOutage = longestOutage(m.faults, writeOutage)
 	m.recovery = longestRecovery(m.faults)
 	return m
 }
@@ -237,14 +237,19 @@ func (m measurement) outageReading() Reading {
 }
 
 // othersDowntime returns the fraction of the faults, without a fraction at their beginning, in which an average node of the majority side
-// is known not to have served. That is the worse of reads and writes, because a dequeue counts as a read.
+// is known not to have served, not even slowly. That is the worse of reads and writes, because a dequeue counts as a read.
 func (s service) othersDowntime(skipped float64) float64 {
 	var all, down time.Duration
 	for _, f := range s.faults {
 		all += s.windowOf(f).length() * time.Duration(s.timeline.Count(otherSide.nodes(f.Nodes)))
 	}
 	for _, kind := range availability.Kinds {
-		down = max(down, s.tally(otherSide, kind, skipped)[availability.Unserved])
+		var failing time.Duration
+		for _, f := range s.faults {
+			w := s.windowOf(f).without(skipped)
+			failing += s.timeline.Failing(otherSide.nodes(f.Nodes), kind, w.from, w.to)
+		}
+		down = max(down, failing)
 	}
 	return float64(down) / max((1-skipped)*float64(all), 1)
 }
@@ -257,12 +262,26 @@ func meanFaultLength(in Input) float64 {
 	return mean(lengths)
 }
 
-// longestOutage returns the longest time in which the nodes that a fault spared acknowledged no write. It is infinite if that lasted
-// until the heal, and unknown if no fault spared a node with clients.
-func longestOutage(faults []harness.FaultResult) (ms float64, known bool) {
+// writeOutage returns the length of a fault's write outage, which is infinite if it lasted until the heal.
+func writeOutage(f harness.FaultResult) float64 {
+	switch outage := f.Served.Outage; {
+	case outage == nil: // an earlier release has stored the results
+		return writeGap(f)
+	case outage.UntilHeal:
+		return math.Inf(1)
+	default:
+		return outage.LengthMS
+	}
+}
+
+// writeGap is like writeOutage, but includes the time in which the clients sent nothing.
+func writeGap(f harness.FaultResult) float64 { return *cmp.Or(f.OthersWriteMS, new(math.Inf(1))) }
+
+// longestOutage returns the greatest length among some faults. It is unknown if no fault spared a node with clients.
+func longestOutage(faults []harness.FaultResult, length func(harness.FaultResult) float64) (ms float64, known bool) {
 	for _, f := range faults {
 		if f.NoAnswer.Others != nil {
-			ms = max(ms, *cmp.Or(f.OthersWriteMS, new(math.Inf(1))))
+			ms = max(ms, length(f))
 			known = true
 		}
 	}

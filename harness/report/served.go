@@ -52,6 +52,11 @@ type window struct{ from, to time.Duration }
 
 func (w window) length() time.Duration { return w.to - w.from }
 
+// without returns the window without a fraction at its beginning.
+func (w window) without(fraction float64) window {
+	return window{w.from + time.Duration(fraction*float64(w.length())), w.to}
+}
+
 // windowOf rounds the start up, because results have whole microseconds, and the time just before a fault must not count.
 func (s service) windowOf(f harness.FaultResult) window {
 	return window{duration(f.StartMS) + 2*time.Microsecond, duration(healed(f, milliseconds(s.loadEnd)))}
@@ -72,8 +77,7 @@ func (s service) tally(of side, kind availability.Kind, skipped float64) (total 
 		faults = []harness.FaultResult{{}}
 	}
 	for _, f := range faults {
-		w := s.windowOf(f)
-		w.from += time.Duration(skipped * float64(w.length()))
+		w := s.windowOf(f).without(skipped)
 		total = total.Plus(s.timeline.Tally(of.nodes(f.Nodes), kind, w.from, w.to))
 	}
 	return total

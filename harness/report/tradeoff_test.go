@@ -17,6 +17,7 @@ import (
 func withOutage(in Input, ms float64) Input {
 	for i := range in.Results.Faults {
 		in.Results.Faults[i].OthersWriteMS = nil
+		in.Results.Faults[i].Served.Outage = &harness.WriteOutage{LengthMS: ms, UntilHeal: ms == 0}
 		if ms > 0 {
 			in.Results.Faults[i].OthersWriteMS = &ms
 		}

@@ -65,6 +65,16 @@ func (t Timeline) Tally(nodes Nodes, kind Kind, from, to time.Duration) (total T
 	return total
 }
 
+// Failing returns the part of the [Unserved] time between two times that slow responses do not explain.
+func (t Timeline) Failing(nodes Nodes, kind Kind, from, to time.Duration) (total time.Duration) {
+	for p := range t.periods(nodes, kind, from, to) {
+		if p.state == Unserved && !p.isSlowBefore(to) {
+			total += p.to - p.from
+		}
+	}
+	return total
+}
+
 // periods yields the parts of the periods that lie between two times.
 func (t Timeline) periods(nodes Nodes, kind Kind, from, to time.Duration) iter.Seq[period] {
 	return func(yield func(period) bool) {
@@ -78,7 +88,7 @@ func (t Timeline) periods(nodes Nodes, kind Kind, from, to time.Duration) iter.S
 				if p.from >= to {
 					break
 				}
-				if !yield(period{max(p.from, from), min(p.to, to), p.state}) {
+				if !yield(period{max(p.from, from), min(p.to, to), p.state, p.respondedAt}) {
 					return
 				}
 			}
@@ -92,36 +102,74 @@ type Stop struct {
 	AtEnd time.Duration // the part of Total after the last write that was served
 }
 
-// Stop adds up the time in which some of the nodes failed their clients, and none served writes. It is not known if no write was tried.
+// Stop adds up the time in which some of the nodes failed their clients, and none served writes, however slowly. Waits for responses that
+// did come do not add up, but the longest of them counts if it exceeds that sum. It is not known if no write was tried.
 func (t Timeline) Stop(nodes Nodes, from, to time.Duration) (stop Stop, isKnown bool) {
-	type edge struct {
-		at               time.Duration
-		failing, writing int // the change in the number of such periods
-	}
 	var edges []edge
+	add := func(from, to time.Duration, a activity) {
+		edges = append(edges, edge{from, a, 1}, edge{to, a, -1})
+	}
 	for _, kind := range Kinds {
 		for p := range t.periods(nodes, kind, from, to) {
 			isKnown = isKnown || kind == Writes
 			switch {
+			case p.isSlowBefore(to):
+				add(p.from, p.to, waiting)
 			case p.state == Unserved:
-				edges = append(edges, edge{at: p.from, failing: 1}, edge{at: p.to, failing: -1})
+				add(p.from, p.to, failing)
 			case kind == Writes:
-				edges = append(edges, edge{at: p.from, writing: 1}, edge{at: p.to, writing: -1})
+				add(p.from, p.to, writing)
 			}
+		}
+	}
+	for r := range t.requests(nodes, from, to) {
+		if r.wrote && r.isSlow && r.end < to {
+			add(max(r.call, from), r.end, writingSlowly)
 		}
 	}
 	slices.SortFunc(edges, func(a, b edge) int { return cmp.Compare(a.at, b.at) })
 
-	var now edge
+	var count [activities]int
+	var previous, delayed time.Duration
 	for _, e := range edges {
+		length := e.at - previous
 		switch {
-		case now.writing > 0:
+		case length == 0:
+		case count[writing] > 0:
 			stop.AtEnd = 0
-		case now.failing > 0:
-			stop.Total += e.at - now.at
-			stop.AtEnd += e.at - now.at
+		case count[writingSlowly] > 0:
+			stop.AtEnd = 0
+			delayed += length
+		case count[failing] > 0:
+			stop.Total += length
+			stop.AtEnd += length
+		case count[waiting] > 0:
+			delayed += length
 		}
-		now = edge{e.at, now.failing + e.failing, now.writing + e.writing}
+		previous = e.at
+		count[e.activity] += e.change
 	}
+
+	outages := t.Outages(nodes, from, to)
+	longest := min(max(outages.Longest, outages.AtEnd), stop.Total+delayed)
+	stop.Total = max(stop.Total, longest)
 	return stop, isKnown
+}
+
+// activity is what a node does with the requests of its clients.
+type activity int
+
+const (
+	failing activity = iota
+	waiting          // a response is slow
+	writing
+	writingSlowly
+	activities // their number
+)
+
+// edge is the beginning or the end of an activity.
+type edge struct {
+	at       time.Duration
+	activity activity
+	change   int // 1 or -1
 }

@@ -69,7 +69,8 @@ type Run struct {
 type Timeline struct{ nodes map[string]*node }
 
 type node struct {
-	tracks [len(Kinds)]track
+	tracks   [len(Kinds)]track
+	requests []request // in the order of their invocations
 	// blockedUntil is when the latest long wait of a client ended. That client tried nothing meanwhile.
 	blockedUntil time.Duration
 }
@@ -83,12 +84,18 @@ type track struct {
 type period struct {
 	from, to time.Duration
 	state    State
+	// respondedAt is when the response came, if the period is only the wait for a slow one. Otherwise it is 0.
+	respondedAt time.Duration
 }
+
+// isSlowBefore reports whether the period is the wait for a response that came before a time.
+func (p period) isSlowBefore(end time.Duration) bool { return p.respondedAt > 0 && p.respondedAt < end }
 
 // sample is an operation. It is in the state first while it is in progress, and in the state last once it has returned.
 type sample struct {
 	call, end   time.Duration
 	first, last State
+	failed      bool // it was rejected, or it timed out
 }
 
 // Of returns the timeline of a run.
@@ -150,6 +157,11 @@ func (b builder) add(n *node, p *history.Pair) {
 	if !isSample && !continuesOutage {
 		return
 	}
+	next.failed = next.last == Unserved && (continuesOutage || !ChangedNothing(p))
+	n.record(request{
+		call: next.call, end: next.end, kind: KindOf(p),
+		isSlow: next.first == Unserved, failed: next.failed, wrote: KindOf(p) == Writes && next.last != Unserved,
+	})
 
 	if previous := t.latest; previous != nil {
 		// The node is taken to have stayed as it was between two samples that agree, unless a client was blocked in between. That would be
@@ -196,10 +208,15 @@ func (b builder) extend(t *track, next time.Duration, agrees bool) {
 		return
 	}
 
+	var respondedAt time.Duration
+	if s.first == Unserved && !s.failed {
+		respondedAt = s.end
+	}
+
 	from := s.call
 	if s.first == Unserved {
 		from = min(s.end, next)
-		t.append(period{s.call, from, Unserved})
+		t.append(period{s.call, from, Unserved, respondedAt})
 	}
 
 	to := next
@@ -209,14 +226,17 @@ func (b builder) extend(t *track, next time.Duration, agrees bool) {
 	if change, _ := slices.BinarySearch(b.changes, from+1); change < len(b.changes) && b.changes[change] < next {
 		to = min(s.end+b.Patience, b.changes[change])
 	}
-	t.append(period{from, to, s.last})
+	if s.last != Unserved {
+		respondedAt = 0
+	}
+	t.append(period{from, to, s.last, respondedAt})
 }
 
 func (t *track) append(p period) {
 	last := len(t.periods) - 1
 	switch {
 	case p.to <= p.from:
-	case last >= 0 && t.periods[last].state == p.state && t.periods[last].to == p.from:
+	case last >= 0 && t.periods[last].state == p.state && t.periods[last].respondedAt == p.respondedAt && t.periods[last].to == p.from:
 		t.periods[last].to = p.to
 	default:
 		t.periods = append(t.periods, p)
