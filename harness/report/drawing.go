@@ -133,7 +133,7 @@ func drawCycle(b *strings.Builder, rows []cycleRow, width int, st style) {
 const maxStack = 12
 
 // stackOf returns what a node wrote about its crash. If that is too long, it keeps the start of a stack trace, or else the last lines,
-// which say why the server gave up.
+// which say why the server gave up. Those include the whole chain of a Java exception.
 func stackOf(f harness.Finding, width, most int) string {
 	if f.Log == "" {
 		return ""
@@ -142,7 +142,8 @@ func stackOf(f harness.Finding, width, most int) string {
 	lines := strings.Split(f.Log, "\n")
 	shown := min(len(lines), most, maxStack)
 	if f.Guarantee == harness.StaysUp && nodelog.Marker(lines[0]) == "" {
-		lines = lines[len(lines)-shown:]
+		lines = nodelog.Tail(lines, shown)
+		shown = min(len(lines), nodelog.StackLines)
 	}
 
 	var b strings.Builder

@@ -21,3 +21,13 @@ func TestAnExitIsShownWithTheLastLinesOfItsLog(t *testing.T) {
 		t.Errorf("it is shown as\n%s", text)
 	}
 }
+
+func TestTheStackOfACrashShowsJavasException(t *testing.T) {
+	frames := strings.Repeat("\tat org.example.Server.start(Server.java:40)\n", 40)
+	log := "java.lang.IllegalStateException: no store\n" + frames + "Caused by: java.io.IOException: bad header\n" + frames
+	want := "java.lang.IllegalStateException: no store\n  at org.example.Server.start(Server.java:40)\n  ...\n" +
+		"Caused by: java.io.IOException: bad header\n  at org.example.Server.start(Server.java:40)\n  ...\n"
+	if got := stackOf(harness.Finding{Guarantee: harness.StaysUp, Log: harness.Excerpt(log)}, 80, 4); got != want {
+		t.Errorf("got:\n%s", got)
+	}
+}

@@ -14,6 +14,7 @@ const (
 
 // endingOf returns the last lines of a log. A cleanup or a long traceback can push the cause out of them, so that comes first.
 func endingOf(lines []string) []string {
+	lines = withFewFramesBefore(lines, max(0, len(lines)-EndingLines))
 	lines = lines[max(0, len(lines)-causeWithin):]
 	tail := max(0, len(lines)-EndingLines)
 
@@ -21,11 +22,18 @@ func endingOf(lines []string) []string {
 	if from == to {
 		from, to = FatalLines(lines)
 	}
+	tail = traceStart(lines, tail)
 	to = min(to, tail, from+EndingLines)
 	if from >= to {
 		return lines[tail:]
 	}
 	return slices.Concat(lines[from:to], lines[tail:])
+}
+
+// withFewFramesBefore shortens Java's stack traces up to an index. The last lines of an excerpt must stay as they are, because earlier
+// releases have named crashes after them.
+func withFewFramesBefore(lines []string, end int) []string {
+	return slices.Concat(withFewFrames(lines[:end]), lines[end:])
 }
 
 // FatalLines returns the range of the last consecutive lines whose level is [Fatal]. It is empty if there are none. Earlier ones cannot

@@ -179,7 +179,7 @@ func (p *process) logTail() string {
 	if len(lines) == 1 && lines[0] == "" {
 		return "; its log is empty"
 	}
-	lines = lines[max(0, len(lines)-tailLines):]
+	lines = nodelog.Tail(lines, tailLines)
 	for i, line := range lines {
 		lines[i] = nodelog.Shorten(line, tailLineBytes)
 	}

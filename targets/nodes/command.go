@@ -11,7 +11,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -143,7 +142,7 @@ func (n *Node) commandError(err error, code int, log string) error {
 	if err == nil {
 		err = CommandError{code}
 	}
-	return withLog{err, quoteLog(nodelog.LastLines(n.cluster.redact(log), tailLines))}
+	return withLog{err, quoteTail(n.cluster.redact(log))}
 }
 
 func (c *Cluster) redact(text string) string {

@@ -101,10 +101,19 @@ func (c *Cluster) logTail(ctx context.Context, id string) quotedLog {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
 	defer cancel()
 	var text bytes.Buffer
-	if err := c.copyLog(ctx, &text, id, time.Time{}, tailLines); err != nil {
+	if err := c.copyLog(ctx, &text, id, time.Time{}, nodelog.TraceLines); err != nil {
 		return quotedLog{text: "  (cannot read the log: " + err.Error() + ")"}
 	}
-	return quoteLog(text.String())
+	return quoteTail(text.String())
+}
+
+// quoteTail indents the last lines of a log for an error message.
+func quoteTail(log string) quotedLog {
+	return quoteLog(strings.Join(tailOf(log, tailLines), "\n"))
+}
+
+func tailOf(log string, lines int) []string {
+	return nodelog.Tail(strings.Split(strings.TrimSuffix(printable(log), "\n"), "\n"), lines)
 }
 
 // exitMessage returns the first line of a failure in a log, or else the complaint that precedes a usage text, or else "".

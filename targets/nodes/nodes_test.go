@@ -58,6 +58,30 @@ func TestAFailedStartShowsTheServersMessage(t *testing.T) {
 	}
 }
 
+func TestAFailedStartShowsJavasException(t *testing.T) {
+	const exception, cause = "java.lang.IllegalStateException: no store", "Caused by: java.io.IOException: bad header"
+	frames := strings.Repeat("\tat org.example.Server.start(Server.java:40)\n", 40)
+	trace := "starting\n" + exception + "\n" + frames + cause + "\n" + frames
+
+	for later, isCause := range map[string]bool{"shutting down\n": true, strings.Repeat("serving\n", 20): false} {
+		f := newFake(t)
+		f.fails = true
+		f.log = trace + later
+		_, err := f.start(harness.Env{})
+		if err == nil {
+			t.Fatal("it started")
+		}
+		for _, part := range []string{"exit code 4: " + exception + "; " + cause + "\n", "  | " + exception + "\n", "  | " + cause + "\n"} {
+			if strings.Contains(err.Error(), part) != isCause {
+				t.Errorf("the error should have %q: %t\n%v", part, isCause, err)
+			}
+		}
+		if strings.Contains(err.Error(), "(Server.java:40)\n  | \tat ") {
+			t.Errorf("the error has too many frames:\n%v", err)
+		}
+	}
+}
+
 func TestCrashIsAnEventWithItsLog(t *testing.T) {
 	f, seen := newFake(t), make(chan harness.Event, 10)
 	if _, err := f.start(harness.Env{Event: func(e harness.Event) { seen <- e }}); err != nil {

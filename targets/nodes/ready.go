@@ -220,6 +220,8 @@ func (n *Node) startupExit(ctx context.Context, p process, state State) error {
 		if !strings.Contains(tail.text, message) {
 			tail = quotedLog{text: quoteLog(message+"\n…").text + "\n" + tail.text, hasLines: true}
 		}
+	} else if exception := nodelog.JavaException(tailOf(log, visibleLines)); exception != "" {
+		err = fmt.Errorf("%w: %s", err, nodelog.Shorten(exception, maxComplaint))
 	}
 	return withLog{exitError{err, state.ExitCode, n}, tail}
 }
