@@ -77,7 +77,7 @@ func (f *findings) lacks(behind []*step, write *step, last []step) {
 		return
 	}
 	if everywhere {
-		f.note(lostWrite, write, behind, fmt.Sprintf("%s no replica had %s, although %s", f.when(behind[0].op.Call), f.what(write),
+		f.note(lostWrite, write, behind, fmt.Sprintf("%s no %s had %s, although %s", f.when(behind[0].op.Call), f.noun(), f.what(write),
 			f.acknowledged(write, behind[0])), f.element)
 		return
 	}
@@ -182,7 +182,7 @@ func (f *findings) when(at time.Duration) string {
 // acknowledged says who had acknowledged a write or, without nodes, who had made it. If there was no heal since, it
 // says when.
 func (f *findings) acknowledged(write, missing *step) string {
-	text := write.op.Node + " had acknowledged the write"
+	text := write.op.Endpoint().Did("had acknowledged the write")
 	if write.op.Node == "" {
 		text = fmt.Sprintf("process %d had %s it", write.op.Process, map[Act]string{Write: "written", Add: "added", Remove: "removed"}[write.Act])
 	}

@@ -17,6 +17,7 @@ type reader struct {
 	answered []string      // those of them that were read last
 	asked    time.Duration // when the last of the reads was called
 	healed   time.Duration // when the last fault was over; 0 without faults
+	routed   bool          // see [history.Endpoint]
 	wiped    bool          // a fault took away the disk of a node, and with it what no other node had heard of
 
 	allowSingle bool // a cluster of one node can be checked
@@ -46,7 +47,8 @@ func (r *reader) read(h history.History) (missing string, err error) {
 		r.wiped = r.wiped || s.Effects.ErasesDisks
 	}
 	for i := range h.Pairs {
-		if node := h.Pairs[i].Node; node != "" && !slices.Contains(r.replicas, node) {
+		r.routed = r.routed || h.Pairs[i].Routed
+		if node := h.Pairs[i].Endpoint().String(); node != "" && !slices.Contains(r.replicas, node) {
 			r.replicas = append(r.replicas, node)
 		}
 	}
@@ -121,10 +123,18 @@ func (r *reader) answer(o *object, s step) {
 	o.last[at] = s
 }
 
+// noun says what the final reads compare. A routed read shows what a client saw, and not what any particular replica had.
+func (r *reader) noun() string {
+	if r.routed {
+		return "client"
+	}
+	return "replica"
+}
+
 // replica names the replica that served an operation. Without nodes, each process stands for one.
 func replica(p *history.Pair) string {
 	if p.Node != "" {
-		return p.Node
+		return p.Endpoint().String()
 	}
 	return fmt.Sprintf("process %d", p.Process)
 }

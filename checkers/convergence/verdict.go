@@ -34,10 +34,10 @@ func (r *reader) verdict() harness.Verdict {
 	case len(silent) > 0:
 		v.Reason = fmt.Sprintf("%s did not respond to the final reads, so convergence could not be checked", strings.Join(silent, ", "))
 	case len(f.undecided) > 0:
-		v.Reason = fmt.Sprintf("replicas disagreed on %s in the final reads, but indeterminate operations may explain the difference",
-			harness.Counted(len(f.undecided), "key"))
+		v.Reason = fmt.Sprintf("%ss disagreed on %s in the final reads, but indeterminate operations may explain the difference",
+			r.noun(), harness.Counted(len(f.undecided), "key"))
 	case everywhere == 0:
-		v.Reason = "no key had a final read on every replica"
+		v.Reason = "no key had a final read on every " + r.noun()
 	case !changed:
 		v.Reason = "nothing was written, so the replicas could not have diverged"
 	case len(r.replicas) == 1:
@@ -45,7 +45,7 @@ func (r *reader) verdict() harness.Verdict {
 		v.Reason = "the only replica had every acknowledged write in the final reads"
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%d replicas agreed on %s in the final reads", len(r.replicas), harness.Counted(everywhere, "key"))
+		v.Reason = fmt.Sprintf("%d %ss agreed on %s in the final reads", len(r.replicas), r.noun(), harness.Counted(everywhere, "key"))
 	}
 	return v
 }
@@ -60,13 +60,13 @@ func (f *findings) anomalies(keys int) []harness.Anomaly {
 		switch a.Name {
 		case divergence:
 			a.Count, a.Of = f.differing, keys
-			a.Summary = f.when(f.asked) + " replicas still disagreed"
+			a.Summary = f.when(f.asked) + " " + f.noun() + "s still disagreed"
 			if keys > 1 {
 				a.Summary += fmt.Sprintf(" on %d of %d keys", f.differing, keys)
 			}
 		case lostWrite:
 			a.Guarantee, a.Also = harness.Durable, []harness.Guarantee{harness.Converges}
-			a.Summary = "every replica lost " + harness.Counted(a.Count, "acknowledged write")
+			a.Summary = "every " + f.noun() + " lost " + harness.Counted(a.Count, "acknowledged write")
 		case abortedRead:
 			a.Guarantee, a.Also = harness.DefiniteErrors, []harness.Guarantee{harness.Converges}
 		}

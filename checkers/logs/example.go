@@ -164,7 +164,7 @@ func where(p *history.Pair) string {
 	if p.Node == "" {
 		return fmt.Sprintf("by process %d", p.Process)
 	}
-	return "on " + p.Node
+	return p.Endpoint().On()
 }
 
 // reported says how a record is known: "acknowledged by n1", or "delivered to process 3".
@@ -176,5 +176,5 @@ func reported(r record) string {
 	if r.op.Node == "" {
 		return fmt.Sprintf("%s to process %d", verb, r.op.Process)
 	}
-	return verb + " by " + r.op.Node
+	return verb + " " + r.op.Endpoint().By()
 }

@@ -89,6 +89,7 @@ type Pair struct {
 	Malformed       bool
 	RateLimited     bool
 	Pending         bool
+	Routed          bool   // Node is only where the client ran; set it with [History.WithRouting], and read [Pair.Endpoint]
 	Declared        Access // overrides what F suggests; set it with [History.WithAccesses], and read [Pair.Access]
 	F               string
 	Key             string

@@ -68,9 +68,9 @@ func Who(p history.Pair) string {
 	return fmt.Sprintf("process %d on %s", p.Process, p.Node)
 }
 
-// Whose names an operation by its process and node: "process 2's transaction on n1".
+// Whose names an operation by its process and node: "process 2's transaction on n1". It omits a node that need not have seen it.
 func Whose(p history.Pair, noun string) string {
-	if p.Node == "" {
+	if p.Endpoint().Server() == "" {
 		return fmt.Sprintf("process %d's %s", p.Process, noun)
 	}
 	return fmt.Sprintf("process %d's %s on %s", p.Process, noun, p.Node)
