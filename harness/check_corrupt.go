@@ -29,8 +29,9 @@ func (res *Results) findCorruptValues(h history.History) {
 		Name: corruptValue, Key: first.Key, Count: len(corrupt), Of: reads, Impossible: first.Index,
 		Witness: []history.Pair{*parsed, *first},
 		Summary: fmt.Sprintf("%s of %s returned a corrupt value", Number(len(corrupt)), Counted(reads, "read")),
-		Explanation: fmt.Sprintf("At %s, %s reported success for a read, but the client could not parse the result: %s. "+
-			"It had parsed the result of the same request at %s.", At(first.Return), first.Node, first.Error, At(parsed.Return)),
+		Explanation: fmt.Sprintf("At %s, %s, but the client could not parse the result: %s. "+
+			"It had parsed the result of the same request at %s.",
+			At(first.Return), first.Endpoint().Did("reported success for a read"), first.Error, At(parsed.Return)),
 	}
 	for _, p := range corrupt {
 		anomaly.Wrong = append(anomaly.Wrong, p.Index)
@@ -65,7 +66,7 @@ func corruptReads(h history.History) (corrupt []*history.Pair, parsed *history.P
 		case p.Outcome == history.OK && !isEmpty(p.Output):
 			understood[request{p.F, p.Key}] = p
 		case !p.Malformed || earlier == nil:
-		case garblesUnprovoked || p.Return < firstFault || damaged.hadHit(p.Node, p.Return):
+		case garblesUnprovoked || p.Return < firstFault || damaged.hadHit(p.Endpoint().Server(), p.Return):
 			garblesUnprovoked = garblesUnprovoked || p.Return < firstFault
 			if parsed == nil {
 				parsed = earlier

@@ -78,6 +78,24 @@ type mask struct {
 	disputed map[int]bool
 	// forwardedUntil also removes the reads of all other nodes that began before this time.
 	forwardedUntil time.Duration
+	// damagedDown is that of [RunInfo].
+	damagedDown time.Duration
+}
+
+// mayHaveServed reports whether a damaged node may have responded to an operation itself. A routed request can go to any node that runs.
+func (d damage) mayHaveServed(p *history.Pair, damagedDown time.Duration) bool {
+	if !p.Routed {
+		return d.hadHit(p.Node, p.Return)
+	}
+	return d.hadBegun(p.Return) && (damagedDown == 0 || p.Call < damagedDown)
+}
+
+// responses names what a mask hides of the damaged nodes.
+func (d damage) responses(info RunInfo) string {
+	if info.Routed {
+		return "the responses that may have come from " + d.subject()
+	}
+	return "the responses of " + d.subject()
 }
 
 // hide returns the history without the responses that the mask covers.
@@ -89,7 +107,7 @@ func (d damage) hide(h history.History, m mask) history.History {
 
 	pairs := make([]history.Pair, 0, len(h.Pairs))
 	for _, p := range h.Pairs {
-		own := p.End >= 0 && d.hadHit(p.Node, p.Return)
+		own := p.End >= 0 && d.mayHaveServed(&p, m.damagedDown)
 		forwarded := p.End >= 0 && p.Call < m.forwardedUntil && d.hadBegun(p.Return)
 		if own || forwarded {
 			if p.OnlyReads() || p.Access() == history.Takes && p.Answered() && p.Output == nil {
@@ -126,8 +144,10 @@ func (d damage) masks(rec Recorded, findings []Finding, mayForward bool) []mask 
 		}
 	}
 
-	masks := []mask{{}, {writes: true, disputed: disputed}}
-	if until := rec.Info.DamagedDown; mayForward && d.served(rec) && readEverythingSince(rec, until) {
+	until := rec.Info.DamagedDown
+	masks := []mask{{damagedDown: until}, {writes: true, disputed: disputed, damagedDown: until}}
+	// With routing, those masks already cover the reads of all nodes.
+	if mayForward && !rec.Info.Routed && d.served(rec) && readEverythingSince(rec, until) {
 		masks = append(masks, mask{forwardedUntil: until}, mask{writes: true, disputed: disputed, forwardedUntil: until})
 	}
 	return masks
@@ -151,7 +171,7 @@ func readEverythingSince(rec Recorded, since time.Duration) bool {
 func respondedSince(rec Recorded, node string, since time.Duration) bool {
 	indirect := !rec.Info.Roles.Serves(node)
 	for i := range rec.History.Pairs {
-		if p := &rec.History.Pairs[i]; (indirect || p.Node == node) && p.Call >= since && p.Answered() {
+		if p := &rec.History.Pairs[i]; (indirect || p.Endpoint().MayReach(node)) && p.Call >= since && p.Answered() {
 			return true
 		}
 	}
@@ -205,7 +225,7 @@ func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdi
 	rest.Findings = slices.DeleteFunc(rest.Findings, func(f Finding) bool { // which must not hide a suspect of the same name
 		return !breaks(f) && slices.ContainsFunc(suspects, func(suspect Finding) bool { return suspect.Name == f.Name })
 	})
-	res.adopt(rest, suspects, d, used)
+	res.adopt(rest, suspects, d, used, d.responses(rec.Info))
 
 	// The anomalies of the other nodes may break no other stated guarantee, and must not pass for a sign that the damage was detected.
 	if !res.checked(DetectsDamage) && slices.Contains(slices.Concat(res.Promises, res.Require.Guarantees), DetectsDamage) {
@@ -229,9 +249,8 @@ func (res *Results) standard() (guarantees []Guarantee, stated bool) {
 }
 
 // adopt replaces the checks and findings by those of a masked history. The suspects that it no longer has are blamed on the damage.
-func (res *Results) adopt(rest Results, suspects []Finding, d damage, used mask) {
+func (res *Results) adopt(rest Results, suspects []Finding, d damage, used mask, ignored string) {
 	open := rest.undecided()
-	ignored := "the responses of " + d.subject()
 	if used.forwardedUntil > 0 {
 		ignored += " and the reads that may have been forwarded there"
 	}
@@ -260,7 +279,7 @@ func (res *Results) adopt(rest Results, suspects []Finding, d damage, used mask)
 			f.Explanation += " Clients of other nodes were affected too, but those nodes may have forwarded their reads: " +
 				"the anomaly disappeared once capsize had stopped " + d.subject() + "."
 		default:
-			f.Explanation += " Without the responses of " + d.subject() + ", the history does not have this anomaly."
+			f.Explanation += " Without " + ignored + ", the history does not have this anomaly."
 		}
 		res.Findings = append(res.Findings, f)
 		if !res.checked(DetectsDamage) {

@@ -32,6 +32,7 @@ const (
 type fragileStore struct {
 	reaction reaction
 	promises []harness.Guarantee
+	routed   bool
 	event    func(harness.Event)
 
 	mu        sync.Mutex
@@ -43,8 +44,10 @@ type fragileStore struct {
 	down      map[string]bool
 }
 
-func (s *fragileStore) Name() string               { return "fragile" }
-func (s *fragileStore) About() harness.About       { return harness.About{Promises: s.promises} }
+func (s *fragileStore) Name() string { return "fragile" }
+func (s *fragileStore) About() harness.About {
+	return harness.About{Promises: s.promises, Routed: s.routed}
+}
 func (s *fragileStore) Nodes() []harness.Node      { return s.nodes }
 func (s *fragileStore) Stop(context.Context) error { return nil }
 

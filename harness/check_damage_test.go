@@ -140,3 +140,19 @@ func TestUnavailabilityThatDamageExplainsIsNoFinding(t *testing.T) {
 		t.Errorf("missed %v: %s", res.Missed, res.Reason)
 	}
 }
+
+func TestAnyRoutedResponseMayComeFromTheDamagedNode(t *testing.T) {
+	for r, want := range map[reaction]harness.Validity{repairs: harness.Valid, forwards: harness.Allowed, spreads: harness.Invalid} {
+		t.Run(string(r), func(t *testing.T) {
+			test := damageTest(t, workloads.Set(), r)
+			test.Target.(*fragileStore).routed = true
+			res := wantVerdict(t, test, want)
+			if want == harness.Valid {
+				return
+			}
+			if got := res.Findings[0].Explanation; !strings.Contains(got, "the responses that may have come from the damaged node n1") {
+				t.Errorf("the explanation claims to know which responses came from n1: %s", got)
+			}
+		})
+	}
+}

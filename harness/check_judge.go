@@ -19,7 +19,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if rec.Info.Accesses == nil {
 		rec.Info.Accesses = AccessesOf(checker)
 	}
-	rec.History = rec.History.WithAccesses(rec.Info.Accesses)
+	rec.History = rec.Info.annotate(rec.History)
 	rec.History.Strikes = discountOutOfReach(rec)
 
 	res := newResults(rec)

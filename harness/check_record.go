@@ -43,7 +43,7 @@ func Open(folder store.Folder) (Recorded, error) {
 	if rec.History.Strikes, err = history.ReadStrikesFile(folder.Path(store.FaultsFile)); err != nil {
 		return rec, err
 	}
-	rec.History = rec.History.WithAccesses(rec.Info.Accesses)
+	rec.History = rec.Info.annotate(rec.History)
 	rec.History.Retention = history.KeepsRecords
 	if rec.Info.Retention {
 		rec.History.Retention = history.DiscardsRecords
@@ -160,7 +160,7 @@ type RunInfo struct {
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
 	// ManualRecovery is that of the target's [About].
 	ManualRecovery string `json:"manual_recovery,omitempty"`
-	// Routed is that of the target's [About]. Earlier releases did not record it.
+	// Routed is that of the target's [About], unless the cluster has only one node. Earlier releases did not record it.
 	Routed bool `json:"routed,omitempty"`
 	// Retention is [Test].Retention.
 	Retention bool `json:"retention,omitempty"`
@@ -189,6 +189,19 @@ type RunInfo struct {
 	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
 	// Invariants has an entry for each invariant of the target's [About].
 	Invariants []InvariantResult `json:"invariants,omitempty"`
+}
+
+// annotate returns a history whose operations have the properties that run.json records once for all of them.
+func (info RunInfo) annotate(h history.History) history.History {
+	if info.Routed {
+		h = h.WithRouting()
+	}
+	return h.WithAccesses(info.Accesses)
+}
+
+// endpoint returns where the requests of a node's clients entered the cluster.
+func (info RunInfo) endpoint(node string) history.Endpoint {
+	return history.Endpoint{Node: node, Routed: info.Routed}
 }
 
 // LastLoadTime returns when the clients stopped, relative to Origin, or 0 if the run did not get that far.

@@ -110,7 +110,8 @@ func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
 	if o.Writes {
 		operation = "write"
 	}
-	subject := o.Node + " still served no " + operation + "s"
+	endpoint := rec.Info.endpoint(o.Node)
+	subject := endpoint.Did("still served no " + operation + "s")
 	if o.everywhere {
 		subject = operation + "s still failed"
 	}
@@ -121,14 +122,24 @@ func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
 	}
 	l.finding = Finding{
 		Name: noRecovery, Count: o.Failures,
-		Summary: fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), o.LastFailure.describe(o.Node)),
-		Explanation: fmt.Sprintf("%s had served %ss before. From %s to %s, it was sent %s, and served none.",
-			cmp.Or(o.Node, "The system"), operation, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation)),
-	}
-	if !o.everywhere {
-		l.finding.Explanation += " Other nodes did."
+		Summary:     fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), o.LastFailure.describe(endpoint)),
+		Explanation: explainOutage(o, endpoint, operation),
 	}
 	return l
+}
+
+func explainOutage(o shortfall, endpoint history.Endpoint, operation string) string {
+	before := fmt.Sprintf("%s had served %ss before", cmp.Or(o.Node, "The system"), operation)
+	others := " Other nodes did."
+	if endpoint.Routed && o.Node != "" {
+		before = "Earlier, " + endpoint.Did("had served "+operation+"s")
+		others = " It did serve the clients of other nodes."
+	}
+	if o.everywhere {
+		others = ""
+	}
+	return fmt.Sprintf("%s. From %s to %s, it was sent %s, and served none.%s",
+		before, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation), others)
 }
 
 func unreadLapse(rec Recorded, unread []*keyReads) lapse {
@@ -145,7 +156,7 @@ func unreadLapse(rec Recorded, unread []*keyReads) lapse {
 	}
 	l.finding = Finding{
 		Name: "unreadable key", Key: first.lastFailure.Key, Count: len(unread),
-		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), failure.describe(first.lastFailure.Node)),
+		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), failure.describe(first.lastFailure.Endpoint())),
 		Explanation: fmt.Sprintf("The cluster serves other requests, but %s of %s failed, so its acknowledged writes may be lost.",
 			Counted(first.failures, "final read"), first.name()),
 	}
@@ -162,10 +173,10 @@ func howLate(rec Recorded, at time.Duration) string {
 }
 
 // describe returns a clause with the operation, the node and the error.
-func (f FailedOperation) describe(node string) string {
+func (f FailedOperation) describe(endpoint history.Endpoint) string {
 	text := strings.TrimSpace(f.F + " " + f.Key)
-	if node != "" {
-		text += " on " + node
+	if endpoint.Node != "" {
+		text += " " + endpoint.On()
 	}
 	return text + " " + f.outcome()
 }

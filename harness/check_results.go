@@ -200,13 +200,20 @@ type OpResult struct {
 	Error    string       `json:"error,omitempty"`
 	// Access is what the operation does with the data. It is zero in the results of earlier releases.
 	Access history.Access `json:"access,omitempty"`
+	// Routed is true if Node is only where the client ran: see [About].Routed.
+	Routed bool `json:"routed,omitempty"`
+}
+
+// Endpoint returns where the operation entered the cluster.
+func (op OpResult) Endpoint() history.Endpoint {
+	return history.Endpoint{Node: op.Node, Routed: op.Routed}
 }
 
 // OpResultOf returns a recorded operation as results.json has it.
 func OpResultOf(p history.Pair) OpResult {
 	op := OpResult{
 		Index: p.Index, Process: p.Process, Node: p.Node, F: p.F, Key: p.Key, Input: p.Input, Output: p.Output,
-		Outcome: p.Outcome, CallMS: milliseconds(p.Call), Revision: p.Revision, Error: p.Error, Access: p.Access(),
+		Outcome: p.Outcome, CallMS: milliseconds(p.Call), Revision: p.Revision, Error: p.Error, Access: p.Access(), Routed: p.Routed,
 	}
 	if p.Returned() {
 		op.End, op.ReturnMS = p.End, new(milliseconds(p.Return))

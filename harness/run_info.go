@@ -19,7 +19,7 @@ func newInfo(test Test, id string) RunInfo {
 		Invariants:       unevaluated(self.Invariants),
 		Exclusions:       self.Exclusions,
 		ManualRecovery:   self.ManualRecovery,
-		Routed:           self.Routed,
+		Routed:           self.Routed && test.Nodes > 1, // a single node receives every request
 		Upgrades:         self.Upgrades,
 		ExpectedFailover: max(self.Failover, usualFailover),
 		Overrides:        self.Overrides,

@@ -64,7 +64,7 @@ func survivalClause(r harness.Results) string {
 
 // unservedSentence describes a request in the example of an outage. Whether it took effect, and who sent it, does not matter there.
 func unservedSentence(op harness.OpResult) string {
-	subject := clean(op.F, longestGridName) + " on " + clean(op.Node, 20)
+	subject := clean(op.F, longestGridName) + " " + endpointOf(op, 20).On()
 	switch {
 	case op.ReturnMS == nil:
 		return subject + " was sent, but not served"

@@ -42,7 +42,7 @@ func missedText(f harness.Finding, phrases phrasebook) string {
 	}
 
 	focus := focusOf(f)
-	describe := func(op harness.OpResult) string { return clean(op.Node, 20) + " " + phrases.describe(op, focus) }
+	describe := func(op harness.OpResult) string { return endpointOf(op, 20).Did(phrases.describe(op, focus)) }
 	if sameExpectation(wrong, missed) {
 		return fmt.Sprintf("Two compare-and-sets both replaced the same value: %s, and %s", describe(missed), describe(wrong))
 	}

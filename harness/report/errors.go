@@ -35,7 +35,8 @@ func errorSteps(in Input) []step {
 	if steps := failingKindSteps(in); len(steps) > 0 {
 		return steps
 	}
-	if steps := failingSteps(in, func(p *history.Pair) string { return p.Node }, "operations on %s"); len(steps) > 0 {
+	ofNodes := "operations " + history.Endpoint{Node: "%s", Routed: in.Info.Routed}.On()
+	if steps := failingSteps(in, func(p *history.Pair) string { return p.Node }, ofNodes); len(steps) > 0 {
 		return steps
 	}
 

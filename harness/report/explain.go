@@ -113,11 +113,11 @@ func (p *printer) violation(number int, a harness.Finding, r harness.Results, le
 	}
 }
 
-// answeredText lists the nodes that responded to the operations of a violation, in the order of the first calls.
+// answeredText lists the endpoints of the completed operations of a violation, in the order of the first calls.
 func answeredText(a harness.Finding) string {
 	var nodes []string
 	for _, op := range a.Ops {
-		if node := clean(op.Node, 40); op.Node != "" && op.ReturnMS != nil && !slices.Contains(nodes, node) {
+		if node := endpointOf(op, 40).String(); op.Node != "" && op.ReturnMS != nil && !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}
 	}

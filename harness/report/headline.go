@@ -37,7 +37,7 @@ func leaderText(f harness.Finding) string {
 	for _, e := range slices.Backward(f.Events) {
 		before := marked.CallMS - milliseconds(e.At)
 		if e.Kind == harness.NodeLeads && before >= 0 {
-			if e.Node != marked.Node {
+			if e.Node != marked.Endpoint().Server() {
 				return ""
 			}
 			return clean(e.Node, 20) + " became leader " + span(before) + " before the anomalous operation began"

@@ -56,10 +56,11 @@ func completion(op harness.OpResult) float64 {
 	return *op.ReturnMS
 }
 
-// lastLeadership returns the index of the last leadership that the node of an operation began before the operation completed, or -1.
+// lastLeadership returns the index of the last leadership that began before an operation completed, on a node that the operation
+// may have reached, or -1.
 func lastLeadership(all []leadership, op harness.OpResult) int {
 	for i, l := range slices.Backward(all) {
-		if op.Node != "" && l.Node == op.Node && l.From <= completion(op) {
+		if op.Node != "" && op.Endpoint().MayReach(l.Node) && l.From <= completion(op) {
 			return i
 		}
 	}

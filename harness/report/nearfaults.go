@@ -82,7 +82,7 @@ func withEarlierFaults(f harness.Finding, all []harness.FaultResult) harness.Fin
 	marked, _ := markedOp(f)
 	var added []int
 	for _, fault := range earlier {
-		if destroysData(fault.Effects) && slices.Contains(fault.Nodes, marked.Node) && len(added) < maxEarlierFaults {
+		if destroysData(fault.Effects) && slices.ContainsFunc(fault.Nodes, marked.Endpoint().MayReach) && len(added) < maxEarlierFaults {
 			added = append(added, fault.ID)
 		}
 	}

@@ -114,14 +114,14 @@ func opSentence(op harness.OpResult, f harness.Finding, phrases phrasebook, focu
 	all, namesKey := f.Ops, false
 	switch did := clean(f.Focus.Did[op.Index], maxPhraseLength); {
 	case did != "" && op.Node != "":
-		text = labelOf(op, all) + " " + did
+		text = labelOf(op, all).Did(did)
 	case did != "":
-		text = labelOf(op, all) + ": " + did
+		text = labelOf(op, all).String() + ": " + did
 	case op.Node != "" && op.Outcome == history.OK:
-		text = labelOf(op, all) + " " + phrases.describe(op, focus)
+		text = labelOf(op, all).Did(phrases.describe(op, focus))
 		namesKey = strings.Contains(phrases.template(op), "{key}")
 	default:
-		text = labelOf(op, all) + ": " + opText(op, focus) + outcomeNote(op)
+		text = labelOf(op, all).String() + ": " + opText(op, focus) + outcomeNote(op)
 	}
 
 	if op.Key != "" && !namesKey && slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Key != op.Key }) {
@@ -217,16 +217,23 @@ func omittedText(omitted int) string {
 	return "The counterexample has " + harness.Counted(omitted, "more operation")
 }
 
-// labelOf returns the node of an operation, and its process if the node served several.
-func labelOf(op harness.OpResult, all []harness.OpResult) string {
+// endpointOf returns the endpoint of an operation, with a name that is safe to print and at most limit characters long.
+func endpointOf(op harness.OpResult, limit int) history.Endpoint {
+	endpoint := op.Endpoint()
+	endpoint.Node = clean(endpoint.Node, limit)
+	return endpoint
+}
+
+// labelOf returns the endpoint of an operation. Its name includes the process if the node has several.
+func labelOf(op harness.OpResult, all []harness.OpResult) history.Endpoint {
 	if op.Node == "" {
-		return fmt.Sprintf("p%d", op.Process)
+		return history.Endpoint{Node: fmt.Sprintf("p%d", op.Process)}
 	}
-	node := clean(op.Node, 14)
+	label := endpointOf(op, 14)
 	if slices.ContainsFunc(all, func(o harness.OpResult) bool { return o.Node == op.Node && o.Process != op.Process }) {
-		node += fmt.Sprintf(" (process %d)", op.Process)
+		label.Node += fmt.Sprintf(" (process %d)", op.Process)
 	}
-	return node
+	return label
 }
 
 // answerBefore returns the last operation that had an answer before the marked one was called, or nil. If replicas did not come to
