@@ -41,6 +41,7 @@ func family() *product.Family {
 		// CockroachDB serves gRPC on the same port.
 		Probe: product.Probe{Rank: product.BesideGRPC, Request: sslRequest, Matches: isSSLResponse},
 		About: harness.About{
+			Routed: true, // a standby's clients write to its primary
 			// Linearizability is not among them, because a primary that has been replaced serves reads until it notices.
 			Promises:    []harness.Guarantee{harness.Serializable, harness.Durable, harness.DefiniteErrors},
 			Source:      strings.Join([]string{isolation, reliability, replicationModes, cockroachTransactions, yugabyteTransactions}, " "),

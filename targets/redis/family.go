@@ -31,6 +31,7 @@ func family() *known.Family {
 		// Small Redis servers often crash on other input, whereas HTTP servers reject a PING.
 		Probe: known.Probe{Rank: known.Fragile, Request: "*1\r\n$4\r\nPING\r\n", Matches: anyReply.Match},
 		About: harness.About{
+			Routed:      true, // to the primary, or to the owner of the key's slot
 			Promises:    []harness.Guarantee{harness.Durable},
 			Source:      persistencePage + " " + redis.sentinelPage + " " + redis.clusterPage,
 			KnownBugs:   knownBugs(),
