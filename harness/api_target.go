@@ -145,7 +145,7 @@ type About struct {
 	// comparison cuts that long, and a run waits twice that much longer for the cluster to recover.
 	Failover time.Duration
 	// Startup is roughly how long a cluster takes to become ready on two cores, if that is more than two seconds. A comparison
-	// uses it to estimate its duration, and to leave time for a restart.
+	// uses it to estimate its duration, and to leave time for a restart. The default start timeout is at least four times as long.
 	Startup time.Duration
 	// Overrides lists every setting that differs from the vendor's default, including the user's options. It omits the settings that
 	// only connect the nodes, such as ports and names.

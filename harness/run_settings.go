@@ -33,7 +33,7 @@ type Test struct {
 	Keys         int           // how many keys are in use at once; the workload's own choice
 	TimeLimit    time.Duration // of the load; 30 s
 	OpTimeout    time.Duration // of one call; 5 s
-	StartTimeout time.Duration // until the cluster is ready; 60 s, and 5 min in containers
+	StartTimeout time.Duration // until the cluster is ready; 60 s or four times [About].Startup, and 4 min more in containers
 	Seed         uint64        // determines the calls and the schedule of faults
 	FailFast     bool          // stop the load at the first violation of what is promised or required
 	// Require is what the system must guarantee, whatever its target promises. Without it, a run in which something
@@ -121,8 +121,10 @@ const (
 	DefaultTimeLimit = 30 * time.Second
 	DefaultOpTimeout = 5 * time.Second
 	defaultStart     = 60 * time.Second
-	// images may have to be pulled or built first
-	defaultStartContainers = 5 * time.Minute
+	// slowHostFactor is how many times [About].Startup a slow host may need.
+	slowHostFactor = 4
+	// pullAllowance is the time for pulling or building images.
+	pullAllowance = 4 * time.Minute
 )
 
 // withDefaults sets the fields that are zero to their defaults, and returns an error if the test makes no sense.
@@ -161,10 +163,7 @@ func (t Test) withDefaults() (Test, error) {
 	}
 	setDefault(&t.TimeLimit, DefaultTimeLimit)
 	setDefault(&t.OpTimeout, DefaultOpTimeout+t.Regions.Allowance())
-	if t.Runtime == ContainerRuntime {
-		setDefault(&t.StartTimeout, defaultStartContainers)
-	}
-	setDefault(&t.StartTimeout, defaultStart)
+	setDefault(&t.StartTimeout, t.defaultStartTimeout())
 	setDefault(&t.Out, store.DefaultOut)
 	if t.Now == nil {
 		t.Now = time.Now
@@ -173,6 +172,14 @@ func (t Test) withDefaults() (Test, error) {
 		t.Log = slog.New(slog.DiscardHandler)
 	}
 	return t, errors.Join(t.checkEnv(), t.checkTuning(), t.checkGuarantees())
+}
+
+func (t Test) defaultStartTimeout() time.Duration {
+	timeout := max(defaultStart, slowHostFactor*AboutOf(t.Target).Startup)
+	if t.Runtime == ContainerRuntime {
+		timeout += pullAllowance
+	}
+	return timeout
 }
 
 // checkGuarantees returns an error if the target promises or the user requires something that does not exist, or if the
