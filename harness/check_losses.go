@@ -174,7 +174,7 @@ func (all losses) unexplained(f *Finding, h history.History, check func([]histor
 func (l loss) liesWithin(proof []history.Pair) bool {
 	before, after := false, false
 	for _, op := range proof {
-		before = before || l.mayUndo(&op) || slices.Contains(l.forked, op.Node)
+		before = before || l.mayUndo(&op) || slices.ContainsFunc(l.forked, op.Endpoint().MayReach)
 		after = after || op.Returned() && op.Return >= l.strike.Began
 	}
 	return before && after

@@ -25,6 +25,7 @@ func TestEachDatastoresAnomalies(t *testing.T) {
 					if !a.IsQuick {
 						testtier.Nightly(t)
 					}
+					t.Parallel()
 					test(t, a)
 				})
 			}
