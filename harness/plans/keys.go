@@ -331,7 +331,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 			"return no rows, or with a command that must exit with 0",
 	}, {
 		Name: "start_timeout", Traits: key.Server, Group: key.Cluster,
-		Help: "how long to wait for the cluster to become ready (default 1m, or four times the target's usual start if that is " +
+		Help: "how long to wait for the cluster to become ready (default 1m; four times the target's usual start if that is " +
 			"longer; 4m more with containers, to allow for pulling images)",
 	}, {
 		Name: "schedule", Traits: key.Condition, Group: key.Faults, FlagField: "ScheduleFile", Page: "faults.md#schedules",
