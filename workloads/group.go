@@ -48,6 +48,7 @@ func ConsumerGroup() harness.Workload {
 		Checker:        logs.Checker(),
 		MinClients:     2,
 		DefaultClients: 2,
+		MinRate:        5, // a rebalance takes several polls of every member
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 const (
 	// A member joins anew after a time in this range, so that the group also rebalances without faults.
 	minMembership, maxMembership = 5 * time.Second, 25 * time.Second
+	// maxFailures is after how many failed polls in a row a member joins anew. Each phase of a run has new clients, which are not members.
+	maxFailures = 2
 	// drainStallTimeout is how long the final consumers wait for a record. A rebalance first waits for the sessions of former members.
 	drainStallTimeout = 2 * finalStallTimeout
 )
@@ -27,6 +29,7 @@ type groupCalls struct {
 // groupMember is the state of a worker that consumes.
 type groupMember struct {
 	isJoined bool
+	failures int // since its last successful call
 	leavesAt time.Duration
 	commit   *harness.Call // of the records of its latest poll; nil if there is nothing to commit
 }
@@ -78,13 +81,18 @@ func anyList(keys []string) []any {
 
 func (m *groupMember) observe(call harness.Call, completion history.Op) {
 	m.commit = nil
-	switch {
-	case completion.Type == history.Info: // the harness replaces the client
-		m.isJoined = false
-	case completion.Type != history.OK:
-	case call.F == logs.Subscribe:
+	if completion.Type != history.OK {
+		m.failures++
+		// After an indeterminate call, the harness replaces the client.
+		m.isJoined = m.isJoined && completion.Type == history.Fail && m.failures < maxFailures
+		return
+	}
+
+	m.failures = 0
+	switch call.F {
+	case logs.Subscribe:
 		m.isJoined = true
-	case call.F == logs.Poll:
+	case logs.Poll:
 		if key, records := polledOf(completion.Value); len(records) > 0 {
 			m.commit = &harness.Call{F: logs.Commit, Value: []any{key, records[len(records)-1][0] + 1}}
 		}

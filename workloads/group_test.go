@@ -2,11 +2,14 @@ package workloads_test
 
 import (
 	"context"
+	"errors"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -28,6 +31,7 @@ func (c *logClient) JoinGroup(_ context.Context, keys []string) error {
 		if g.committed == nil {
 			g.committed = map[string]int64{}
 		}
+		c.isMember = true
 		g.owner = c
 		g.keys = keys
 		g.positions = map[string]int64{}
@@ -41,6 +45,9 @@ func (c *logClient) JoinGroup(_ context.Context, keys []string) error {
 }
 
 func (c *logClient) PollGroup(_ context.Context, limit int) (key string, records [][2]int64, err error) {
+	if !c.isMember {
+		return "", nil, errors.New("not a member")
+	}
 	g := &c.server.group
 	err = c.serve(logs.Poll, func() {
 		if g.owner != c {
@@ -71,6 +78,20 @@ func (c *logClient) Commit(_ context.Context, key string, next int64) (err error
 		return harness.ErrAborted
 	}
 	return err
+}
+
+func TestAMemberWhoseClientWasReplacedJoinsAgain(t *testing.T) {
+	w := workloads.ConsumerGroup()
+	calls, _ := w.New(harness.Load{Nodes: []string{"n1"}, Workers: 2})
+	var made []string
+	for _, outcome := range []history.Type{history.OK, history.Fail, history.Fail, history.OK, history.Info, history.OK} {
+		call, _ := calls.Next(harness.Ask{Worker: 1, Rand: rand.New(rand.NewPCG(1, 1))})
+		calls.(harness.Observer).Observe(1, call, history.Op{Type: outcome})
+		made = append(made, call.F)
+	}
+	if want := []string{"subscribe", "poll", "poll", "subscribe", "poll", "subscribe"}; !slices.Equal(made, want) {
+		t.Errorf("got %q, want %q", made, want)
+	}
 }
 
 func TestAConsumerGroupMustResumeAtItsCommittedOffsets(t *testing.T) {

@@ -67,6 +67,7 @@ type logClient struct {
 	key          string
 	from, next   int64
 	subscription int // its number among all those of the server
+	isMember     bool
 }
 
 func (*logClient) Close() error { return nil }

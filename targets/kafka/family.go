@@ -57,7 +57,7 @@ func examine(ctx context.Context, server product.Server) (product.Facts, error) 
 		return product.Facts{Name: "Kafka", IsMonitor: true, Failover: failoverOf(config), Data: dataOf(config)}, nil
 	}
 
-	if err := checkServesClients(ctx, server.Dialer()); err != nil {
+	if err := checkListener(ctx, server); err != nil {
 		return product.Facts{}, err
 	}
 	mechanism, err := negotiate(ctx, server.Dialer(), server.Login)

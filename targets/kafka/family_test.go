@@ -2,7 +2,9 @@ package kafka
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"slices"
 	"testing"
@@ -66,9 +68,9 @@ func TestAControllerIsAMonitorWithItsOwnDataAndTimeout(t *testing.T) {
 	}
 }
 
-func (n *network) examine(t *testing.T, login product.Login) (product.Facts, error) {
+func (n *network) server(login product.Login) product.Server {
 	dial := func(ctx context.Context, _ int) (net.Conn, error) { return n.dialer(0)(ctx) }
-	return examine(t.Context(), product.Server{Launch: launch(nil, nil), Login: login, Dial: dial})
+	return product.Server{Launch: launch(nil, nil), Login: login, Dial: dial}
 }
 
 func TestTheListenerOfAControllerIsPassedOver(t *testing.T) {
@@ -79,17 +81,33 @@ func TestTheListenerOfAControllerIsPassedOver(t *testing.T) {
 		response.ApiKeys = []kmsg.ApiVersionsResponseApiKey{{ApiKey: kmsg.ApiVersions.Int16(), MaxVersion: 3}, {ApiKey: kmsg.Vote.Int16()}}
 		return response, nil, true
 	})
-	if _, err := n.examine(t, product.Login{}); !errors.Is(err, product.ErrPeerPort) {
+	server := n.server(product.Login{})
+	if _, err := examine(t.Context(), server); !errors.Is(err, product.ErrPeerPort) {
 		t.Errorf("got %v", err)
+	}
+
+	// The imitation would wait for the rest of a TLS handshake, which a broker rejects as too long.
+	plain := server.Dial
+	dials := 0
+	server.TLS = &tls.Config{ServerName: "kafka"}
+	server.Dial = func(ctx context.Context, port int) (net.Conn, error) {
+		dials++
+		if dials == 1 {
+			return nil, io.EOF
+		}
+		return plain(ctx, port)
+	}
+	if _, err := examine(t.Context(), server); !errors.Is(err, product.ErrPeerPort) {
+		t.Errorf("if the clients use TLS: %v", err)
 	}
 }
 
 func TestAListenerThatRequiresALoginRejectsItsAbsence(t *testing.T) {
 	n := newNetwork(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "shop", "secret"))
-	if facts, err := n.examine(t, product.Login{User: "shop", Password: "secret"}); err != nil || facts.Name != "Kafka" || facts.IsMonitor {
+	if facts, err := examine(t.Context(), n.server(product.Login{User: "shop", Password: "secret"})); err != nil || facts.Name != "Kafka" || facts.IsMonitor {
 		t.Errorf("with the login: %+v, %v", facts, err)
 	}
-	if _, err := n.examine(t, product.Login{}); !isRejection(err) {
+	if _, err := examine(t.Context(), n.server(product.Login{})); !isRejection(err) {
 		t.Errorf("without a login: %v", err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,7 +26,23 @@ func isProbeResponse(data []byte) bool {
 	return len(data) > lengthSize && bytes.HasPrefix(data[lengthSize:], []byte(correlationID+noError))
 }
 
-// checkServesClients returns product.ErrPeerPort for the listener of a controller, whose login may be another.
+// checkListener returns product.ErrPeerPort for the listener of a controller, which need not have the clients' login or their TLS.
+func checkListener(ctx context.Context, server product.Server) error {
+	err := checkServesClients(ctx, server.Dialer())
+	if err == nil || server.TLS == nil {
+		return err
+	}
+
+	server.TLS = nil
+	switch plain := checkServesClients(ctx, server.Dialer()); {
+	case plain == nil:
+		return errors.New("the listener does not use TLS")
+	case errors.Is(plain, product.ErrPeerPort):
+		return plain
+	}
+	return err
+}
+
 func checkServesClients(ctx context.Context, dial nodes.Dialer) error {
 	conn, err := dial(ctx)
 	if err != nil {

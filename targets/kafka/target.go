@@ -29,12 +29,12 @@ func Targets() []harness.Target {
 		name: "kafka", summary: "acks=all, min.insync.replicas=2", presets: twoInSync, ladder: []string{"kafka/fsync"},
 	}, {
 		name: "kafka/leader-ack", summary: "acks=1", presets: twoInSync, style: style{leaderAcks: true},
-		promises: nothing, ladder: []string{"kafka", "kafka/fsync"},
+		promises: nothing, ladder: []string{"kafka/fsync"},
 	}, {
 		name: "kafka/unclean", summary: "min.insync.replicas=1, unclean elections",
 		presets:  preset.Table{{Name: uncleanElections, Value: "true", Default: "false"}},
 		nodes:    5, // so that the controllers keep their quorum while both followers are down
-		promises: nothing, ladder: []string{"kafka", "kafka/fsync"},
+		promises: nothing, ladder: []string{"kafka/fsync"},
 	}, {
 		name: "kafka/fsync", summary: "fsync after each record",
 		presets: slices.Concat(twoInSync, preset.Table{{Name: flushMessages, Value: "1", Default: "9223372036854775807"}}),

@@ -20,7 +20,7 @@ func observed(t *testing.T, p plans.Plan, services string) *inspection {
 	in := &inspection{project: &project.Project{}}
 	in.Plan = p
 	in.Speaks = p.Speaks
-	for _, name := range []string{"redis", "etcd", "postgres", "mysql", "zookeeper"} {
+	for _, name := range []string{"redis", "etcd", "postgres", "mysql", "zookeeper", "redpanda"} {
 		in.Datastores = append(in.Datastores, nodes.Protocol{Name: name, Family: &product.Family{Words: []string{name}}})
 	}
 	for service := range strings.SplitSeq(services, ",") {

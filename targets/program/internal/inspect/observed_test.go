@@ -174,7 +174,7 @@ func TestADatastoreIsAskedUntilItHasSaidEverything(t *testing.T) {
 
 func TestAPortForPeersIsPassedOver(t *testing.T) {
 	const peerPort, clientPort = 1000, 2000
-	in := observed(t, plans.Plan{}, "zoo zookeeper")
+	in := observed(t, plans.Plan{}, "zookeeper zookeeper")
 	s := in.servers[0]
 	s.datastore.Family.Login = func(product.Launch) product.Login { return product.Login{} }
 	s.datastore.Family.Examine = func(_ context.Context, server product.Server) (product.Facts, error) {
