@@ -87,6 +87,8 @@ func requestsOf(w harness.Workload) int {
 	switch {
 	case w.Checks(harness.ReadCommitted): // the statements of a transaction
 		return 8
+	case w.Datatype == "" && w.Checks(harness.OrderedLog): // the records of a transaction, or the steps of joining a group
+		return 8
 	case w.Datatype == "queue": // a delivery is acknowledged, and a queue may have to be declared first
 		return 4
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -21,7 +22,7 @@ func Protocol() nodes.Protocol {
 		l := listener(a)
 		return nodes.Spec{
 			Routed: a.Port, CannotWipe: cannotWipe,
-			Form: l.form, Ready: l.ready, Current: l.current, Leader: l.leader, Leaders: l.leaders, InSync: l.inSync,
+			Form: l.form, Ready: l.ready, Current: l.current, Leader: l.leader, InSync: l.inSync,
 			Dial: l.dialer(style{}), Version: l.version,
 		}
 	}}
@@ -59,18 +60,15 @@ func (l listener) ready(ctx context.Context, n *nodes.Node) error {
 	return err
 }
 
-// leaders returns the node that leads the workload's first topic. Without that topic, as behind an application, it returns the node that
+// leader returns the node that leads the workload's first topic. Without that topic, as behind an application, it returns the node that
 // leads the most partitions.
-func (l listener) leaders(ctx context.Context, n *nodes.Node) ([]string, error) {
+func (l listener) leader(ctx context.Context, n *nodes.Node) (string, error) {
 	v, err := l.viewFrom(ctx, n)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	all, err := l.brokersOf(ctx, n.Cluster())
-	if err != nil {
-		return nil, err
-	}
-	return all.namesOf(v.leaders()...), nil
+	return strings.Join(all.namesOf(v.leaders()...), ""), err
 }
 
 // leaders returns at most one broker.
@@ -90,14 +88,6 @@ func (v view) leaders() []brokerID {
 	}
 	alive := slices.Sorted(maps.Keys(v.addresses))
 	return []brokerID{slices.MaxFunc(alive, func(a, b brokerID) int { return led[a] - led[b] })}
-}
-
-func (l listener) leader(ctx context.Context, n *nodes.Node) (string, error) {
-	names, err := l.leaders(ctx, n)
-	if len(names) == 0 {
-		return "", err
-	}
-	return names[0], nil
 }
 
 // current waits until all replicas are in sync, because the high watermark does not advance while too few of them are.

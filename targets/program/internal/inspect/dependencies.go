@@ -80,7 +80,7 @@ func (in *inspection) hasLeader(s *server, members []*server) bool {
 
 	// Every SQL server of a cluster without replicas names itself.
 	spec := s.datastore.Spec(nodes.Access{Port: s.port})
-	needsReplicas := spec.Routed != 0 && spec.Leaders == nil
+	needsReplicas := spec.Routed != 0 && spec.LeaderOptional && spec.Leaders == nil
 	return !needsReplicas || slices.ContainsFunc(peers, func(peer *server) bool { return in.follows(s, peer) || in.follows(peer, s) })
 }
 
