@@ -2,7 +2,7 @@
 package coredump
 
 import (
-	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -32,23 +32,46 @@ type Mapping struct {
 	Path                                           string
 }
 
-// ParseMappings parses /proc/PID/maps.
-func ParseMappings(text string) (all []Mapping) {
+// ParseMappings parses /proc/PID/maps. A supervisor does that for every msync, and a JVM has hundreds of mappings, so fmt.Sscanf would
+// take most of a simulation's time.
+func ParseMappings(text string) []Mapping {
+	all := make([]Mapping, 0, strings.Count(text, "\n"))
 	for line := range strings.Lines(text) {
-		var m Mapping
-		var rights string
-		if _, err := fmt.Sscanf(line, "%x-%x %s %x %x:%x %d", &m.Start, &m.End, &rights, &m.Offset, &m.Major, &m.Minor, &m.Inode); err != nil {
-			continue
+		if m, ok := parseMapping(line); ok {
+			all = append(all, m)
 		}
-
-		m.IsReadable = strings.Contains(rights, "r")
-		m.IsWritable = strings.Contains(rights, "w")
-		m.IsExecutable = strings.Contains(rights, "x")
-		m.IsShared = strings.Contains(rights, "s")
-		if i := strings.IndexAny(line, "/["); i >= 0 {
-			m.Path = strings.TrimSuffix(line[i:], "\n")
-		}
-		all = append(all, m)
 	}
 	return all
+}
+
+// parseMapping parses "START-END RIGHTS OFFSET MAJOR:MINOR INODE PATH".
+func parseMapping(line string) (m Mapping, ok bool) {
+	rest := strings.TrimSuffix(line, "\n")
+	ok = true
+	field := func(separator string) (text string) {
+		text, rest, _ = strings.Cut(rest, separator)
+		return text
+	}
+	number := func(separator string, base int) uint64 {
+		value, err := strconv.ParseUint(field(separator), base, 64)
+		ok = ok && err == nil
+		return value
+	}
+
+	m.Start = number("-", 16)
+	m.End = number(" ", 16)
+	rights := field(" ")
+	m.Offset = number(" ", 16)
+	m.Major = uint32(number(":", 16))
+	m.Minor = uint32(number(" ", 16))
+	m.Inode = number(" ", 10)
+
+	m.IsReadable = strings.Contains(rights, "r")
+	m.IsWritable = strings.Contains(rights, "w")
+	m.IsExecutable = strings.Contains(rights, "x")
+	m.IsShared = strings.Contains(rights, "s")
+	if i := strings.IndexAny(rest, "/["); i >= 0 {
+		m.Path = rest[i:]
+	}
+	return m, ok
 }
