@@ -32,6 +32,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 )
 
 // The functions of a history.
@@ -40,9 +41,9 @@ const (
 	Delete    = "delete"
 	Subscribe = "subscribe"
 	Poll      = "poll"
-	AppendAll = "append-all"
+	AppendAll = logrecord.AppendAll
 	Send      = "send"
-	Commit    = "commit"
+	Commit    = logrecord.Commit
 )
 
 // The names of the anomalies, besides [harness.LostWrite] and [harness.Duplicate].

@@ -5,3 +5,9 @@ import "math"
 
 // Progress is the value that makes a polled record a progress notification. No client writes it.
 const Progress = math.MinInt64
+
+// The operations for which a server may have to prepare more than its logs.
+const (
+	AppendAll = "append-all"
+	Commit    = "commit"
+)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/logrecord"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -33,10 +34,12 @@ func (l listener) form(ctx context.Context, c *nodes.Cluster) error {
 	first := all[0]
 	client := newClient(style{}, all.routeFrom(first.node))
 	defer func() { _ = client.Close() }()
+	needed := coordinatorsFor(c.Workload())
 	steps := []func(context.Context) error{
 		all.checkMembership,
-		all.checkSettings,
+		func(ctx context.Context) error { return all.checkSettings(ctx, needed) },
 		client.warmUp,
+		func(ctx context.Context) error { return client.findCoordinators(ctx, needed) },
 		func(ctx context.Context) error { return l.current(ctx, c) },
 		first.lead,
 	}
@@ -80,8 +83,8 @@ var decisiveSettings = []string{
 	minInSync, uncleanElections, "default.replication.factor", offsetsReplicas, transactionReplicas,
 }
 
-// checkSettings refuses a cluster that can acknowledge no write. For a project, it notes the settings that the clients inherit.
-func (all brokers) checkSettings(ctx context.Context) error {
+// checkSettings refuses a cluster that cannot serve the workload. For a project, it notes the settings that the clients inherit.
+func (all brokers) checkSettings(ctx context.Context, needed []coordinatorKind) error {
 	first := all[0]
 	config, err := first.configuration(ctx, first.id)
 	if isUnauthorized(err) {
@@ -93,14 +96,22 @@ func (all brokers) checkSettings(ctx context.Context) error {
 	}
 
 	replicas := min(len(all), maxReplicas)
-	if needed, _ := strconv.Atoi(config[minInSync]); needed > replicas {
-		return advice.Refuse("%s is %d, but the tested topics have %s", minInSync, needed, harness.Counted(replicas, "replica")).
-			Tryf("set %s to at most %d in the brokers' configuration", minInSync, replicas)
+	if wanted, _ := strconv.Atoi(config[minInSync]); wanted > replicas {
+		return tooMany(minInSync, wanted, replicas, "the tested topics have "+harness.Counted(replicas, "replica"))
+	}
+	for _, kind := range needed {
+		if wanted, _ := strconv.Atoi(config[kind.replicas]); wanted > len(all) {
+			return tooMany(kind.replicas, wanted, len(all), "the cluster has "+harness.Counted(len(all), "broker"))
+		}
 	}
 	if first.node.Cluster().Project() != nil {
 		first.node.Note(describeSettings(config, replicas))
 	}
 	return nil
+}
+
+func tooMany(setting string, wanted, limit int, reason string) error {
+	return advice.Refuse("%s is %d, but %s", setting, wanted, reason).Tryf("set %s to at most %d in the brokers' configuration", setting, limit)
 }
 
 func describeSettings(config harness.Options, replicas int) string {
@@ -126,6 +137,28 @@ func (c *Client) warmUp(ctx context.Context) error {
 	records, err := c.fetch(ctx, &position{key: key}, 1)
 	if len(records) == 0 {
 		return cmp.Or(err, errors.New("the first record has not been committed"))
+	}
+	return nil
+}
+
+// coordinatorKind is a service of the brokers that keeps its state in an internal topic.
+type coordinatorKind struct {
+	operation string // of the workloads that need it
+	code      int8   // in a FindCoordinator request
+	replicas  string // the setting for its topic
+}
+
+func coordinatorsFor(w harness.Workload) []coordinatorKind {
+	all := []coordinatorKind{{logrecord.Commit, 0, offsetsReplicas}, {logrecord.AppendAll, 1, transactionReplicas}}
+	return slices.DeleteFunc(all, func(kind coordinatorKind) bool { return !slices.Contains(w.Kinds, kind.operation) })
+}
+
+// findCoordinators makes the brokers create the internal topics, which would otherwise take the first seconds of the load.
+func (c *Client) findCoordinators(ctx context.Context, kinds []coordinatorKind) error {
+	for _, kind := range kinds {
+		if _, err := c.findCoordinator(ctx, kmsg.FindCoordinatorRequest{CoordinatorKey: groupName, CoordinatorType: kind.code}); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -152,7 +152,6 @@ func (c *Client) rejoin(ctx context.Context, m *member) error {
 	return r.err
 }
 
-// findCoordinator also makes the cluster create the internal topic of that kind of coordinator.
 func (c *Client) findCoordinator(ctx context.Context, request kmsg.FindCoordinatorRequest) (*connection, error) {
 	response, err := request.RequestWith(ctx, c.connection(c.route.home))
 	if err != nil {
