@@ -7,7 +7,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -68,11 +67,14 @@ func (l listener) leader(ctx context.Context, n *nodes.Node) (string, error) {
 		return "", err
 	}
 	all, err := l.brokersOf(ctx, n.Cluster())
-	return strings.Join(all.namesOf(v.leaders()...), ""), err
+	id, isElected := v.leader()
+	if names := all.namesOf(id); isElected && len(names) > 0 {
+		return names[0], nil
+	}
+	return "", err
 }
 
-// leaders returns at most one broker.
-func (v view) leaders() []brokerID {
+func (v view) leader() (id brokerID, isElected bool) {
 	counted := slices.DeleteFunc(slices.Clone(v.partitions), func(p partition) bool { return p.topic != leadingTopic })
 	if len(counted) == 0 {
 		counted = slices.DeleteFunc(slices.Clone(v.partitions), func(p partition) bool { return p.isInternal })
@@ -84,10 +86,10 @@ func (v view) leaders() []brokerID {
 		}
 	}
 	if len(v.addresses) == 0 || len(counted) > 0 && len(led) == 0 {
-		return nil
+		return 0, false
 	}
 	alive := slices.Sorted(maps.Keys(v.addresses))
-	return []brokerID{slices.MaxFunc(alive, func(a, b brokerID) int { return led[a] - led[b] })}
+	return slices.MaxFunc(alive, func(a, b brokerID) int { return led[a] - led[b] }), true
 }
 
 // current waits until all replicas are in sync, because the high watermark does not advance while too few of them are.

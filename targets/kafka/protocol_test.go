@@ -18,14 +18,14 @@ func TestTheLeaderIsThatOfTheFirstTopicOrOfMostPartitions(t *testing.T) {
 	offsets := partition{topic: "__consumer_offsets", isInternal: true, hasLeader: true, leader: 4}
 	for name, c := range map[string]struct {
 		view view
-		want []brokerID
+		want brokerID // 0 if there is none
 	}{
-		"the first topic":      {viewOf(ledBy("orders", 3), ledBy("orders", 3), ledBy(leadingTopic, 2)), []brokerID{2}},
-		"during its election":  {viewOf(ledBy("orders", 3), partition{topic: leadingTopic}), nil},
-		"an application":       {viewOf(ledBy("orders", 2), ledBy("orders", 3), ledBy("mail", 3), offsets, offsets, offsets), []brokerID{3}},
-		"before it has topics": {viewOf(), []brokerID{1}},
+		"the first topic":      {viewOf(ledBy("orders", 3), ledBy("orders", 3), ledBy(leadingTopic, 2)), 2},
+		"during its election":  {viewOf(ledBy("orders", 3), partition{topic: leadingTopic}), 0},
+		"an application":       {viewOf(ledBy("orders", 2), ledBy("orders", 3), ledBy("mail", 3), offsets, offsets, offsets), 3},
+		"before it has topics": {viewOf(), 1},
 	} {
-		if got := c.view.leaders(); !slices.Equal(got, c.want) {
+		if got, isElected := c.view.leader(); got != c.want || isElected != (c.want != 0) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
