@@ -72,7 +72,7 @@ func TestANightIsRedForNewsAndOnlyForNews(t *testing.T) {
 		"symptoms": {
 			{"old", "1", cli.ExitViolation, "First seen in raft/reads=local: stale read."},
 			{"old", "1", cli.ExitValid, "1 known failure"},
-			{"old", "1", cli.ExitValid, "also seen as missed own write"},
+			{"old", "20", cli.ExitValid, "also seen as missed own write"}, // only some seeds have that symptom
 		},
 		"tenant": {
 			{"old", "1", cli.ExitViolation, "crash (KeyError: 'no lease for NAME', in tenant.py:<module>)"},

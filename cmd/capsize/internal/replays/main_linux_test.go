@@ -109,7 +109,12 @@ func (u user) resolve(name string) store.Folder {
 // search runs seeds of a plan or a target until one has a violation.
 func (u user) search(arguments string) store.Folder {
 	u.Helper()
-	u.expect(u.command("run %s --runtime virtual --runs 400 --seed 1 --fail-fast --jobs 1", arguments), cli.ExitViolation)
+	return u.searchFrom(1, arguments)
+}
+
+func (u user) searchFrom(seed uint64, arguments string) store.Folder {
+	u.Helper()
+	u.expect(u.command("run %s --runtime virtual --runs 400 --seed %d --fail-fast --jobs 1", arguments, seed), cli.ExitViolation)
 	return u.resolve("latest-failed")
 }
 

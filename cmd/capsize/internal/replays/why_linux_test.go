@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/messages"
 	"github.com/capsize-dev/capsize/internal/testtier"
@@ -44,11 +45,30 @@ func (u user) messages(run store.Folder) []messages.Message {
 	return all
 }
 
+// searchFor returns the first run whose main finding has a name. A bug can have several symptoms, and why explains only the main one.
+func (u user) searchFor(finding, arguments string) store.Folder {
+	u.Helper()
+	const attempts = 10
+	var res harness.Results
+	for range attempts {
+		run := u.searchFrom(res.Seed+1, arguments)
+		res = harness.Results{}
+		if err := json.Unmarshal([]byte(capsizetest.ReadFile(u.T, run.Path(store.ResultsFile))), &res); err != nil {
+			u.Fatal(err)
+		}
+		if res.Findings[0].Name == finding {
+			return run
+		}
+	}
+	u.Fatalf("none of %d violations was headed by %q", attempts, finding)
+	return store.Folder{}
+}
+
 // The cause is described in docs/evidence/hashicorp-raft.md.
 func TestWhyFindsTheHeartbeatThatOvertakesAVote(t *testing.T) {
 	testtier.Checkout(t, "../../../..")
 	u := newUser(t)
-	run := u.search("../../../../results/gallery/raft-as-published/repro.yaml")
+	run := u.searchFor("two leaders", "../../../../results/gallery/raft-as-published/repro.yaml")
 	output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
 
 	e := u.explanation(run)
