@@ -30,7 +30,7 @@ const groupName = "consumer-group"
 // record must reach a member, and no record may be committed twice. A rebalance may repeat the records that have not been committed.
 //
 // The history has send, subscribe and poll as in Jepsen's Kafka test, and commit (a key and the next offset). Each node has one member,
-// which commits after every poll that returns records, and sometimes joins the group anew. Its other clients send.
+// which commits after every poll that returns records, and sometimes leaves and rejoins the group. Its other clients send.
 func ConsumerGroup() harness.Workload {
 	return harness.Workload{
 		Name: groupName,

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// A member joins anew after a time in this range, so that the group also rebalances without faults.
+	// A member rejoins after a time in this range, so that the group also rebalances without faults.
 	minMembership, maxMembership = 5 * time.Second, 25 * time.Second
-	// maxFailures is after how many failed polls in a row a member joins anew. Each phase of a run has new clients, which are not members.
+	// maxFailures is the number of consecutive failures after which a member rejoins. Each phase of a run has new clients, which are not members.
 	maxFailures = 2
 	// drainStallTimeout is how long the final consumers wait for a record. A rebalance first waits for the sessions of former members.
 	drainStallTimeout = 2 * finalStallTimeout

@@ -68,7 +68,7 @@ var javaPresets = preset.Table{
 	},
 }
 
-// failover allows for the loss of the active controller together with the leader: the new controller starts the broker's session anew.
+// failover allows for the loss of the active controller together with the leader: the new controller restarts the broker's session.
 func failover(options harness.Options) time.Duration {
 	const electionAndServing = 6 * time.Second
 	return presets.Duration(brokerSession, options, time.Millisecond) + electionAndServing
