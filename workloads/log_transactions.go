@@ -68,10 +68,8 @@ func appendsOf(call harness.Call) (keys []string, values []int64) {
 	}
 	appends, _ := call.Value.([]any)
 	for _, element := range appends {
-		first, second, _ := history.Two(element)
-		key, isKey := first.(string)
-		value, isValue := second.(int64)
-		if !isKey || !isValue {
+		key, value, isValid := keyAndNumber(element)
+		if !isValid {
 			return nil, nil
 		}
 		keys = append(keys, key)

@@ -81,7 +81,7 @@ func (b *broker) identify(ctx context.Context) error {
 
 	if len(named) == 1 {
 		b.id = named[0]
-	} else if b.id, _, err = b.ownConfiguration(ctx, ids); errors.Is(err, kerr.ClusterAuthorizationFailed) {
+	} else if b.id, _, err = b.ownConfiguration(ctx, ids); isUnauthorized(err) {
 		return advice.Refuse("cannot tell which broker runs on %s: it advertises another host name, and the login may not describe its configuration",
 			b.node.Name()).Tryf("choose a listener that advertises the names of the services with %s", remedy.Set("port"))
 	}
