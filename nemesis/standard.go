@@ -95,7 +95,11 @@ func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) ha
 			continue
 		}
 		member := role.targets(LeaderOrOne)
-		s.add(sideFaultLimit, Partition(Shape(member)), Pause(member))
+		limit := sideFaultLimit
+		if role.hasLeader { // the clients may depend on it, as they do on the primary of a shard
+			limit = untilFailover
+		}
+		s.add(limit, Partition(Shape(member)), Pause(member))
 		s.add(briefOutage, Kill(member))
 	}
 }

@@ -25,7 +25,9 @@ func (d *deployment) AwaitReady(ctx context.Context) error {
 	}
 
 	for _, c := range d.roles {
-		c.awaitRejoined(ctx)
+		if !c.spec.CurrentUnderLoad { // or else Recovered has compared the replicas
+			c.awaitRejoined(ctx)
+		}
 	}
 	return nil
 }

@@ -38,9 +38,6 @@ func (t *composeTarget) recognizeApplication() {
 	if t.namesFormerRole(roles) {
 		roles = t.choices.Roles()
 	}
-	for i, role := range roles {
-		roles[i].HasLeader = t.choices.ListenerOf(role.Nodes[0]).Protocol != ""
-	}
 	roles[0].HasLeader = t.roles[0].HasLeader && !isService
 	t.roles = roles
 
@@ -140,9 +137,13 @@ func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) erro
 		return strings.Fields(name), err
 	}
 
-	role.Spec.Rejoined = own.Current
-	if own.Form != nil { // Current would write to the tables that Form creates
+	switch {
+	case own.Rejoined != nil:
+		role.Spec.Rejoined = own.Rejoined
+	case own.Form != nil: // Current would write to the tables that Form creates
 		role.Spec.Rejoined = followsOneLeader(own)
+	default:
+		role.Spec.Rejoined = own.Current
 	}
 	return nil
 }

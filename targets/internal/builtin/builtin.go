@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/etcd"
 	"github.com/capsize-dev/capsize/targets/kafka"
 	"github.com/capsize-dev/capsize/targets/mariadb"
+	"github.com/capsize-dev/capsize/targets/mongodb"
 	"github.com/capsize-dev/capsize/targets/nats"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/postgres"
@@ -36,6 +37,7 @@ func Datastores() []Datastore {
 		{"mariadb", mariadb.Protocol, mariadb.Targets},
 		{"rabbitmq", rabbitmq.Protocol, rabbitmq.Targets},
 		{"kafka", kafka.Protocol, kafka.Targets},
+		{"mongodb", mongodb.Protocol, mongodb.Targets},
 	}
 }
 

@@ -171,6 +171,8 @@ type Facts struct {
 	// IsMonitor is set for a server that manages a cluster and holds no data, such as Redis Sentinel. Its Name, Promises and Failover
 	// then replace those of the servers that it manages.
 	IsMonitor bool
+	// IsBackend is set for a server that clients must reach through other servers of its datastore, as a shard behind a mongos.
+	IsBackend bool
 	// Promises replace those of the family. They may depend on the product and its topology, but not on settings that weaken them.
 	Promises []harness.Guarantee
 	// Failover is how long the cluster needs to serve again after it has lost its leader, with the timeouts that it really has.

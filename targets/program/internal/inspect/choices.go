@@ -26,7 +26,7 @@ type Choices struct {
 	Jobs    []string       // the nodes that must have finished before the load
 	// Data has the directories that are on a node's disk although they are not volumes. The key "" stands for the nodes of Connect.
 	Data map[string][]string
-	// Listeners has the ports of an application's members to which no clients connect, as far as they are known.
+	// Listeners has the ports of the members to which no clients connect, as far as they are known.
 	Listeners []Listener
 
 	entrypoint []string // that replaces the one of the nodes of Connect
@@ -190,7 +190,7 @@ func (c Choices) groupMembers(belongTogether func(a, b string) bool) harness.Rol
 		if i := slices.IndexFunc(others, func(role harness.Role) bool { return belongTogether(role.Nodes[0], node) }); i >= 0 {
 			others[i].Nodes = append(others[i].Nodes, node)
 		} else {
-			roles = append(roles, harness.Role{Nodes: []string{node}})
+			roles = append(roles, harness.Role{Nodes: []string{node}, HasLeader: c.ListenerOf(node).Protocol != ""})
 		}
 	}
 	return roles

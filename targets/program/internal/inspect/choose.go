@@ -104,7 +104,7 @@ func (in *inspection) choose(ctx context.Context) (c choice, err error) {
 // chooseEntry returns the servers to which clients connect: the group that no other one uses, or the proxy in front of an application.
 func (in *inspection) chooseEntry(ctx context.Context) ([]*server, error) {
 	eligible := in.where(func(s *server) bool {
-		return in.serves(s) && !s.isMonitor() && !in.isExcluded(s)
+		return in.serves(s) && !s.isInternal() && !in.isExcluded(s)
 	})
 	proxies := groupsOf(filter(eligible, func(s *server) bool { return isProxy(s.Container) }))
 	groups := groupsOf(filter(eligible, func(s *server) bool { return !isProxy(s.Container) }))
@@ -358,8 +358,8 @@ func likeliestPort(s *server) int {
 
 // membersBehind returns the servers that take part in serving the clients of some servers.
 //
-// For a datastore, those are the ones that it uses, and its monitors. For an application they are all, because it may connect to them only
-// under load. A container that does not listen is a member only if it is meant to keep running, or else it could be a job.
+// For a datastore, those are the ones that it uses, its monitors and its shards. For an application they are all, because it may connect
+// to them only under load. A container that does not listen is a member only if it is meant to keep running, or else it could be a job.
 func (in *inspection) membersBehind(connect group) []*server {
 	if !connect.isDatastore() || isProxy(connect[0].Container) {
 		return in.where(func(s *server) bool {
@@ -372,8 +372,8 @@ func (in *inspection) membersBehind(connect group) []*server {
 	others := groupsOf(in.where(func(s *server) bool { return in.serves(s) && !isProxy(s.Container) && !slices.Contains(connect, s) }))
 	for range others { // each round adds at least one group, if any is missing
 		for _, g := range others {
-			isMonitor := slices.ContainsFunc(g, (*server).isMonitor)
-			if !slices.Contains(members, g[0]) && (isMonitor || members.uses(g)) {
+			isInternal := slices.ContainsFunc(g, (*server).isInternal)
+			if !slices.Contains(members, g[0]) && (isInternal || members.uses(g)) {
 				members = append(members, g...)
 			}
 		}

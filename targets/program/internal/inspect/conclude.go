@@ -103,9 +103,7 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.Members = namesOf(c.members)
 	choices.Jobs = namesOf(in.where(func(s *server) bool { return s.hasFinished() && !slices.Contains(c.members, s) }))
 	choices.Data = maps.Clone(choices.Data)
-	if c.isApplication {
-		choices.Listeners = in.listenersOf(c)
-	}
+	choices.Listeners = in.listenersOf(c)
 
 	placed := in.project.Clone()
 	choices.ApplyTo(placed)

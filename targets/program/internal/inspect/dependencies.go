@@ -33,10 +33,10 @@ func (in *inspection) asApplication(c choice) choice {
 	return c
 }
 
-// listenersOf returns where the members of an application serve each other. What the plan says is kept.
+// listenersOf returns where the members of an application serve each other, or where the shards of a datastore serve. What the plan says is kept.
 func (in *inspection) listenersOf(c choice) []Listener {
 	listeners := slices.Clone(in.Choices.Listeners)
-	for _, s := range c.members {
+	for _, s := range filter(c.members, func(s *server) bool { return c.isApplication || s.isBackend() }) {
 		found := Listener{Node: s.Node, Port: s.lastingPort()}
 		if found.Port == 0 || slices.Contains(c.connect, s) || in.Choices.ListenerOf(s.Node).Port != 0 {
 			continue

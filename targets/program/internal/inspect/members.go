@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
-// Listener is where a member of an application serves the other members.
+// Listener is where a member to which no clients connect serves the other members.
 type Listener struct {
 	Node string
 	Port int // 0 if none is known

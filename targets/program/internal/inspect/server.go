@@ -48,6 +48,11 @@ func (s *server) stem() string { return project.Stem(s.Service) }
 
 func (s *server) isMonitor() bool { return s.facts != nil && s.facts.IsMonitor }
 
+func (s *server) isBackend() bool { return s.facts != nil && s.facts.IsBackend }
+
+// isInternal reports whether a server belongs to a datastore, but is not where its clients connect.
+func (s *server) isInternal() bool { return s.isMonitor() || s.isBackend() }
+
 // portOf returns a port on which the server speaks a protocol, or 0. It prefers the ports that the file declares.
 func (s *server) portOf(protocol string) int {
 	for _, port := range slices.Concat(declaredPorts(s.Container), s.seen.Ports) {

@@ -1,0 +1,39 @@
+# A replica set with a login and the vendor's timeouts, which a job initiates. The other members copy the user from mongo1.
+# With WRITE_CONCERN=1, a power loss of all nodes (unplug:all) loses acknowledged writes.
+x-member: &member
+  image: mongo:8.0
+  entrypoint:
+    - bash
+    - -c
+    - |
+      install -m 400 -o mongodb /dev/stdin /tmp/key <<<onlyForTests
+      exec docker-entrypoint.sh mongod --replSet rs0 --keyFile /tmp/key --wiredTigerCacheSizeGB 0.25
+  configs: &quiet
+    - {source: mongosh, target: /etc/mongosh.conf}
+
+services:
+  mongo1:
+    <<: *member
+    environment: {MONGO_INITDB_ROOT_USERNAME: root, MONGO_INITDB_ROOT_PASSWORD: only-for-tests}
+    healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/mongo1/27017"], interval: 1s, start_period: 5m}
+  mongo2: *member
+  mongo3: *member
+  initiate:
+    image: mongo:8.0
+    configs: *quiet
+    depends_on: {mongo1: {condition: service_healthy}, mongo2: {condition: service_started}, mongo3: {condition: service_started}}
+    command:
+      - mongosh
+      - mongodb://root:only-for-tests@mongo1/?directConnection=true
+      - --quiet
+      - --eval
+      - |
+        rs.initiate({_id: "rs0", members: [1, 2, 3].map(i => ({_id: i, host: "mongo" + i}))});
+        while (!db.hello().isWritablePrimary) sleep(500);
+        db.adminCommand({setDefaultRWConcern: 1, defaultWriteConcern: {w: ${WRITE_CONCERN:-"majority"}}});
+
+configs:
+  mongosh:
+    content: "mongosh: {forceDisableTelemetry: true, updateURL: ''}"
+
+networks: {default: {internal: true}}
