@@ -21,7 +21,10 @@ type setting struct {
 	hasArbiter bool // the last node is one
 }
 
-const causalPage = manual + "core/causal-consistency-read-write-concerns/"
+const (
+	image      = "mongo:8.0"
+	causalPage = manual + "core/causal-consistency-read-write-concerns/"
+)
 
 // Targets returns MongoDB in its settings.
 func Targets() []harness.Target {
@@ -94,7 +97,7 @@ func (s setting) layout() datastore.Layout {
 	}
 
 	return datastore.Layout{
-		Name: s.name, About: about, Image: "mongo:8.0", Nodes: 3, Native: true, Virtual: true,
+		Name: s.name, About: about, Image: image, Nodes: 3, Native: true, Virtual: true,
 		Processes: processes, CheckOption: checkOption, Failover: failover, Syntax: s.syntax,
 		Adjust: func(spec *nodes.Spec) {
 			own := endpoint{access: nodes.Access{Port: port}, style: s.style}

@@ -12,15 +12,14 @@ downloading=$!
 "$conda" create --yes --quiet --prefix "$PWD/conda" --override-channels --channel conda-forge "mongodb=${version:-8.0.23}" >/dev/null
 mkdir -p root/opt/mongodb/{bin,lib}
 cp conda/bin/mongo* root/opt/mongodb/bin/
-ldd conda/bin/mongo* | awk -v own="$PWD/conda/" 'index($3, own) == 1 { print $3 }' | sort -u | xargs cp -L -t root/opt/mongodb/lib
-offer root/opt/mongodb/bin/*
+ldd conda/bin/mongo* | awk -v own="$PWD/conda/" 'index($3, own) == 1 { print $3 }' | xargs realpath -s | sort -u | xargs cp -L -t root/opt/mongodb/lib
 version=
 
 unpack nodejs bash findutils openssl procps "${shell[@]}"
 add_user mongodb 999
 wait "$downloading"
-offer root/opt/mongosh/node_modules/.bin/mongosh
-[ -L root/usr/local/bin/mongo ] || ln -s mongosh root/usr/local/bin/mongo # for files that were written for a release before 6.0
+for program in root/opt/mongodb/bin/* root/opt/mongosh/node_modules/.bin/mongosh; do ln -s "${program#root}" root/usr/bin/; done
+[ -L root/usr/bin/mongo ] || ln -s mongosh root/usr/bin/mongo # for files that were written for a release before 6.0
 mkdir -p root/data/{db,configdb} root/docker-entrypoint-initdb.d
 
 cat >root/etc/mongosh.conf <<'FILE'

@@ -8,6 +8,7 @@ x-member: &member
     - |
       install -m 400 -o mongodb /dev/stdin /tmp/key <<<onlyForTests
       exec docker-entrypoint.sh mongod --replSet rs0 --keyFile /tmp/key --wiredTigerCacheSizeGB 0.25
+  healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/$$HOSTNAME/27017"], interval: 2s, start_period: 5m}
   configs: &quiet
     - {source: mongosh, target: /etc/mongosh.conf}
 
@@ -15,13 +16,12 @@ services:
   mongo1:
     <<: *member
     environment: {MONGO_INITDB_ROOT_USERNAME: root, MONGO_INITDB_ROOT_PASSWORD: only-for-tests}
-    healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/mongo1/27017"], interval: 1s, start_period: 5m}
   mongo2: *member
   mongo3: *member
   initiate:
     image: mongo:8.0
     configs: *quiet
-    depends_on: {mongo1: {condition: service_healthy}, mongo2: {condition: service_started}, mongo3: {condition: service_started}}
+    depends_on: {mongo1: &healthy {condition: service_healthy}, mongo2: *healthy, mongo3: *healthy}
     command:
       - mongosh
       - mongodb://root:only-for-tests@mongo1/?directConnection=true
@@ -29,8 +29,8 @@ services:
       - --eval
       - |
         rs.initiate({_id: "rs0", members: [1, 2, 3].map(i => ({_id: i, host: "mongo" + i}))});
-        while (!db.hello().isWritablePrimary) sleep(500);
-        db.adminCommand({setDefaultRWConcern: 1, defaultWriteConcern: {w: ${WRITE_CONCERN:-"majority"}}});
+        const primary = connect("mongodb://root:only-for-tests@mongo1/?replicaSet=rs0&serverSelectionTimeoutMS=120000");
+        primary.adminCommand({setDefaultRWConcern: 1, defaultWriteConcern: {w: ${WRITE_CONCERN:-"majority"}}});
 
 configs:
   mongosh:

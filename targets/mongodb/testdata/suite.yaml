@@ -1,0 +1,98 @@
+# The cases for the shared tests. internal/datastoretest describes the keys.
+ports:
+  - name: mongod or mongos
+    replies: {'GET ': 'HTTP/1.0 200 OK\r\nConnection: close\r\n\r\nIt looks like you are trying to access MongoDB over HTTP on the native driver port.\r\n'}
+    for_clients: true
+
+options:
+  - {target: "mongodb,storage.syncPeriodSecs=7", tuning: checkpoints=1, replaced: "syncPeriodSecs: 1", want: "syncPeriodSecs: 7"}
+  - target: "mongodb,setParameter.transactionLifetimeLimitSeconds=60"
+    tuning: none
+    replaced: "transactionLifetimeLimitSeconds: 5"
+    want: "transactionLifetimeLimitSeconds: 60"
+reserved: ["mongodb,storage.dbPath=/tmp", "mongodb,members=1", "mongodb,storage.wiredTiger.engineConfig.configString=extensions", "mongodb,settings=1"]
+configuration:
+  mongodb/w1: ["rs.conf(): settings.electionTimeoutMillis: 2000", "mongod.conf: systemLog.quiet: true", "clients: w=1"]
+  mongodb/driver: ["clients: readConcernLevel=linearizable", "clients: retryWrites=true"]
+failover:
+  mongodb: 5s
+  mongodb,settings.electionTimeoutMillis=10000: 13s
+  mongodb,settings.heartbeatIntervalMillis=2000: 27s
+disclaimed: {mongodb: serializable}
+admin: [step-up, step-down]
+
+trials:
+  - run: mongodb/linearizable -w bank --nemesis none
+projects:
+  - name: mongodb
+    target: mongodb
+    unsafe: WRITE_CONCERN=1
+    flags: [--require, durable]
+    time_limit: 30s
+    violation: lost
+    slow: true
+supervised: [mongodb]
+
+# A control may show what its setting permits, such as a stale read, so most rows require only one guarantee.
+anomalies:
+  - target: mongodb/w1
+    control: mongodb
+    schedule: "- {at: 1s, for: 6s, fault: 'partition:leader'}"
+    flags: [--time-limit, 9s, --rate, "30", --require, durable]
+    shows: lost write
+    log: Rollback complete
+    quick: true
+  - target: mongodb/arbiter
+    control: mongodb
+    schedule: &partition "- {at: 3s, for: 9s, fault: 'partition:leader'}"
+    flags: [--time-limit, 16s, --require, durable]
+    shows: lost write
+    log: Rollback complete
+  # The isolated primary keeps serving until its election timeout, while the new one accepts writes.
+  - target: mongodb,settings.electionTimeoutMillis=10000
+    control: mongodb/linearizable,settings.electionTimeoutMillis=10000
+    schedule: |
+      - {at: 3s, for: 11s, fault: "partition:leader"}
+      - {at: 4s, for: 1s, lane: 1, fault: "admin:n2:step-up"}
+    flags: [--time-limit, 16s, --readers]
+    shows: stale read
+    log: Stepping down from primary
+  - target: mongodb
+    control: mongodb/linearizable
+    schedule: *partition
+    flags: [--time-limit, 16s, --keys, "1", --readers]
+    shows: dirty read
+    log: Rollback complete
+  - target: mongodb/causal-w1
+    control: mongodb/causal
+    schedule: *partition
+    flags: [--time-limit, 16s, --workload, set, --require, read-your-writes]
+    shows: lost write
+    log: Rollback complete
+  - target: mongodb/causal-w1
+    control: mongodb/causal
+    schedule: *partition
+    flags: [--time-limit, 16s, --require, causal]
+    shows: lost write
+    log: Rollback complete
+  - target: mongodb/w1
+    control: mongodb/linearizable
+    schedule: *partition
+    flags: [--time-limit, 16s, --workload, list-append, --require, snapshot-isolation]
+    shows: lost write
+    log: Rollback complete
+  - target: mongodb/w1
+    control: mongodb
+    schedule: "- {at: 3s, for: 1s, fault: 'unplug:all'}"
+    flags: [--time-limit, 12s, --require, durable]
+    shows: lost write
+  # Retries must not apply an increment twice.
+  - control: mongodb/driver
+    schedule: &mixed |
+      - {at: 1s, for: 6s, fault: "partition:leader"}
+      - {at: 10s, for: 2s, fault: "kill:leader"}
+      - {at: 18s, for: 2s, fault: "stop:leader"}
+    flags: [--time-limit, 28s, --workload, counter]
+  - control: mongodb/linearizable
+    schedule: *mixed
+    flags: [--time-limit, 28s, --workload, bank]
