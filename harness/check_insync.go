@@ -13,27 +13,60 @@ import (
 //
 // Every node that lost power must have reported the replica as in sync, because only a leader's report is current.
 func survivingReplicas(s history.Strike, rec Recorded) []string {
-	survivors := slices.DeleteFunc(slices.Clone(rec.Info.Nodes), func(node string) bool { return slices.Contains(s.Nodes, node) })
+	if len(s.Nodes) == 0 {
+		return nil
+	}
+	inSync := slices.DeleteFunc(slices.Clone(rec.Info.Nodes), func(node string) bool { return slices.Contains(s.Nodes, node) })
 	for _, node := range s.Nodes {
 		reported := reportedInSync(node, s, rec.Events)
-		survivors = slices.DeleteFunc(survivors, func(other string) bool { return !slices.Contains(reported, other) })
+		inSync = slices.DeleteFunc(inSync, func(other string) bool { return !slices.Contains(reported, other) })
 	}
-	if len(s.Nodes) == 0 || s.End == 0 {
+	if len(inSync) == 0 {
 		return nil
 	}
 
-	from := s.Began
-	until := s.End + cmp.Or(rec.Info.ExpectedFailover, usualFailover)
-	return slices.DeleteFunc(survivors, func(node string) bool {
-		disturbs := func(other history.Strike) bool {
-			isCutOff := len(other.Sides) > 0 || len(other.OneWay) > 0 // from the controller, wherever that is
-			return other.ID != s.ID && other.Overlaps(from, until) && (isCutOff || slices.Contains(other.Nodes, node))
+	until := never // a fault that is not healed yet is checked against all that has happened so far
+	if s.End > 0 {
+		until = s.End + cmp.Or(rec.Info.ExpectedFailover, usualFailover)
+	}
+	var down []string
+	for _, other := range rec.History.Strikes {
+		if other.ID == s.ID || !other.Overlaps(s.Began, until) {
+			continue
 		}
-		exits := func(e Event) bool {
-			return e.Node == node && (e.Kind == NodeCrashed || e.Kind == NodeKilled) && from <= e.At && e.At <= until
+		if !onlyStopsNodes(other.Effects) {
+			return nil
 		}
-		return slices.ContainsFunc(rec.History.Strikes, disturbs) || slices.ContainsFunc(rec.Events, exits)
-	})
+		down = append(down, other.Nodes...)
+	}
+	for _, e := range rec.Events {
+		isExit := e.Kind == NodeCrashed || e.Kind == NodeKilled
+		if isExit && s.Began <= e.At && e.At <= until {
+			down = append(down, e.Node)
+		}
+	}
+
+	// Any node that is not known to be a replica may be a controller, without which no replica can take over.
+	mayBeController := func(node string) bool { return !slices.Contains(inSync, node) && !slices.Contains(s.Nodes, node) }
+	if slices.ContainsFunc(down, mayBeController) {
+		return nil
+	}
+	return slices.DeleteFunc(inSync, func(node string) bool { return slices.Contains(down, node) })
+}
+
+// onlyStopsNodes reports whether a fault is known to leave the nodes that it spares as they are. Any other fault, such as packet loss,
+// may make the cluster remove a healthy replica from those in sync.
+func onlyStopsNodes(e history.Effects) bool {
+	return slices.Contains([]history.Effects{{Pauses: true}, {Restarts: true}, {Restarts: true, LosesUnsynced: true}}, e)
+}
+
+// recordSurvivors sets [FaultResult].SurvivingReplicas of each fault.
+func (res *Results) recordSurvivors(rec Recorded) {
+	for _, s := range rec.History.Strikes {
+		if s.Struck() {
+			res.fault(s.ID).SurvivingReplicas = survivingReplicas(s, rec)
+		}
+	}
 }
 
 // reportedInSync returns what a node reported while a fault was injected, or nil.

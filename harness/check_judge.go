@@ -32,6 +32,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	counting.Go(func() {
 		res.count(rec.History)
 		res.Faults = faultResults(rec.History)
+		res.recordSurvivors(rec)
 		res.Regions = regionResults(rec)
 		rules = coverage(withoutDamagedNodes(rec))
 	})

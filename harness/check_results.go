@@ -279,6 +279,8 @@ type FaultResult struct {
 	Sites map[string]int `json:"sites,omitempty"`
 	// Event is the event inside a node at which the fault came, if it has waited for one that occurred.
 	Event string `json:"event,omitempty"`
+	// SurvivingReplicas has the replicas that were in sync and stayed up during a power loss. With any, no [Exclusion] covers the fault.
+	SurvivingReplicas []string `json:"surviving_replicas,omitempty"`
 	// Served is about the time from StartMS to EndMS. It is what reports show.
 	Served Served `json:"served,omitzero"`
 	// The rest is about the time of the clients in that period, and Recovery about the time after it.
