@@ -91,7 +91,7 @@ func (r Regions) Nodes() int {
 }
 
 // Allowance returns how much longer a healthy operation may take because of the regions. It is added to the default operation timeout,
-// and to the latency above which a response counts as unavailable.
+// and to the latency above which a response counts as slow.
 func (r Regions) Allowance() time.Duration { return healthyRoundTrips * r.RoundTrip }
 
 // members returns the nodes of each region.

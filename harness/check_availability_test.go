@@ -99,7 +99,7 @@ func TestAClientThatHangsHasNoAnswer(t *testing.T) {
 	if !about(res.Available, 1-5.0/14) { // two clients for the 7 s from the fault on
 		t.Errorf("available: %s", text(res))
 	}
-	if want := "After the first fault began, the system was unavailable to clients for 36% of the time. " +
+	if want := "After the first fault began, the system was slow or unavailable to clients for 36% of the time. " +
 		"Nodes that a fault did not target were always available."; res.Bounded != want {
 		t.Errorf("%q, expected %q", res.Bounded, want)
 	}

@@ -137,18 +137,18 @@ func TestBoundedIsSaidInWords(t *testing.T) {
 		want string
 	}{
 		{Results{}, ""},
-		{Results{Available: new(1.0)}, "The system was unavailable to clients for 0% of the time."},
-		{Results{Available: new(0.0)}, "The system was unavailable to clients for 100% of the time."},
-		{Results{Available: new(0.99999)}, "The system was unavailable to clients for <0.1% of the time."},
+		{Results{Available: new(1.0)}, "The system was slow or unavailable to clients for 0% of the time."},
+		{Results{Available: new(0.0)}, "The system was slow or unavailable to clients for 100% of the time."},
+		{Results{Available: new(0.99999)}, "The system was slow or unavailable to clients for <0.1% of the time."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("pause:all", new(1.0), nil)}},
-			"After the first fault began, the system was unavailable to clients for 25% of the time."},
+			"After the first fault began, the system was slow or unavailable to clients for 25% of the time."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0))}},
-			"After the first fault began, the system was unavailable to clients for 25% of the time. " +
+			"After the first fault began, the system was slow or unavailable to clients for 25% of the time. " +
 				"Nodes that a fault did not target were always available."},
 		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0)),
 			fault("partition:leader", new(0.9), new(0.55)), fault("pause:one", new(1.0), new(0.1))}},
-			"After the first fault began, the system was unavailable to clients for 25% of the time. " +
-				"For nodes that a fault did not target, the worst unavailability was 55%, during partition:leader at 3.000 s."},
+			"After the first fault began, the system was slow or unavailable to clients for 25% of the time. " +
+				"For nodes that a fault did not target, the worst fraction was 55%, during partition:leader at 3.000 s."},
 	} {
 		if got := c.res.boundedText(); got != c.want {
 			t.Errorf("%q, expected %q", got, c.want)

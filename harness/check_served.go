@@ -8,12 +8,15 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 )
 
-// Served says who was served during a fault. Reads and Writes are the fractions of the time in which the nodes responded, correctly or
-// not. They leave out the time in which nothing of the kind was tried, and are nil if that was all of it. A write counts only if it changed
-// something, and a dequeue counts as a read.
+// Served says who was served during a fault. Reads and Writes are the fractions of the time in which the nodes responded within 300 ms,
+// correctly or not. They leave out the time in which nothing of the kind was tried, and are nil if that was all of it. A write counts only if
+// it changed something, and a dequeue counts as a read.
 type Served struct {
 	Reads  Sides `json:"reads"`
 	Writes Sides `json:"writes"`
+	// SlowReads and SlowWrites are the further fractions in which the nodes responded slowly. Earlier releases did not record them.
+	SlowReads  Sides `json:"slow_reads,omitzero"`
+	SlowWrites Sides `json:"slow_writes,omitzero"`
 	// StoppedMS is the total time in which the healthy nodes served no writes, not even slow ones. It is nil if they were sent none. In a
 	// partial partition, all nodes count as healthy.
 	StoppedMS *float64 `json:"stopped_ms"`
@@ -91,13 +94,16 @@ func (res *Results) fault(id int) *FaultResult {
 func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time.Duration, info RunInfo) Served {
 	heal := availability.HealOf(s, loadEnd)
 	hit, others := availability.Sides(s.Nodes)
-	sides := func(kind availability.Kind) Sides {
-		return Sides{
-			Hit:    timeline.Tally(hit, kind, s.Start, heal).Available(),
-			Others: timeline.Tally(others, kind, s.Start, heal).Available(),
-		}
+	fractions := func(kind availability.Kind) (timely, slow Sides) {
+		ofHit := timeline.Tally(hit, kind, s.Start, heal)
+		ofOthers := timeline.Tally(others, kind, s.Start, heal)
+		timely = Sides{Hit: ofHit.Available(), Others: ofOthers.Available()}
+		slow = Sides{Hit: ofHit.Fraction(availability.Slow), Others: ofOthers.Fraction(availability.Slow)}
+		return timely, slow
 	}
-	served := Served{Reads: sides(availability.Reads), Writes: sides(availability.Writes)}
+	var served Served
+	served.Reads, served.SlowReads = fractions(availability.Reads)
+	served.Writes, served.SlowWrites = fractions(availability.Writes)
 	if timeline.Count(others) > 0 {
 		served.Outage = writeOutageOf(timeline.Outages(others, s.Start, heal))
 	}

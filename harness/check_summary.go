@@ -15,9 +15,10 @@ func (res *Results) boundedText() string {
 		return ""
 	}
 	if len(res.Faults) == 0 {
-		return fmt.Sprintf("The system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
+		return fmt.Sprintf("The system was slow or unavailable to clients for %s of the time.", Percent(1-*res.Available))
 	}
-	text := fmt.Sprintf("After the first fault began, the system was unavailable to clients for %s of the time.", Percent(1-*res.Available))
+	text := fmt.Sprintf("After the first fault began, the system was slow or unavailable to clients for %s of the time.",
+		Percent(1-*res.Available))
 	if res.Spread != nil {
 		return text
 	}
@@ -34,7 +35,7 @@ func (res *Results) boundedText() string {
 	case *worst.NoAnswer.Others == 0:
 		return text + " Nodes that a fault did not target were always available."
 	}
-	return text + fmt.Sprintf(" For nodes that a fault did not target, the worst unavailability was %s, during %s at %s.",
+	return text + fmt.Sprintf(" For nodes that a fault did not target, the worst fraction was %s, during %s at %s.",
 		Percent(*worst.NoAnswer.Others), worst.Fault, At(duration(worst.StartMS)))
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// clientsPicture shows what each client had over the load: a right answer, no answer or a wrong answer. Each client is a
+// clientsPicture shows what each client had over the load: a correct, slow or incorrect response, or none. Each client is a
 // line, and the clients of a node are together: from the top those of the nodes first, and then those of the others.
 type clientsPicture struct {
 	Backends  bool // some nodes have no clients
@@ -20,7 +20,7 @@ type clientsPicture struct {
 
 	Nodes  []placed // the names, placed from the top
 	Height int      // in pixels, which are the units of the vertical axis
-	Paths  [3]string
+	Paths  [clientPaths]string
 	Faults []rectangle // while a node was hit
 	Ticks  []placed
 	Strips []strip
@@ -52,17 +52,30 @@ const (
 	nodeGap     = 6
 )
 
+// The picture has a path for each [harness.Answer], and one for the waits that ended with a response.
+const (
+	slowPath    = int(harness.WrongAnswer) + 1
+	clientPaths = slowPath + 1
+)
+
+func pathOf(s harness.Span) int {
+	if s.Answer == harness.NoAnswer && s.Call.Answered() {
+		return slowPath
+	}
+	return int(s.Answer)
+}
+
 func clientsPictureOf(in Input, first ...string) *clientsPicture {
 	if isApplication(in.Results) {
 		return nil
 	}
 	p := &clientsPicture{Backends: len(in.Info.ServingNodes()) < len(in.Info.Nodes)}
 	end, nodes := loadLength(in), map[int]string{}
-	cells := map[int]*[clientCells][3]time.Duration{}
+	cells := map[int]*[clientCells][clientPaths]time.Duration{}
 	for s := range in.Results.ClientTime(in.History, in.Info) {
 		client := s.Call.Process % in.Info.Concurrency
 		if cells[client] == nil {
-			cells[client] = new([clientCells][3]time.Duration)
+			cells[client] = new([clientCells][clientPaths]time.Duration)
 		}
 		nodes[client] = s.Call.Node
 		spread(cells[client], s, end)
@@ -74,7 +87,7 @@ func clientsPictureOf(in Input, first ...string) *clientsPicture {
 	if len(cells) > 30 {
 		width = 3
 	}
-	var paths [3]strings.Builder
+	var paths [clientPaths]strings.Builder
 	drawn := 0
 	for _, node := range orderedNodes(append(first, in.Info.Nodes...), nodes) {
 		top := p.Height
@@ -136,14 +149,14 @@ func orderedNodes(list []string, of map[int]string) []string {
 }
 
 // spread adds a span to the cells that it covers.
-func spread(cells *[clientCells][3]time.Duration, s harness.Span, end time.Duration) {
+func spread(cells *[clientCells][clientPaths]time.Duration, s harness.Span, end time.Duration) {
 	size := float64(end) / clientCells
 	for i := int(float64(s.From) / size); i < clientCells; i++ {
 		from, to := time.Duration(float64(i)*size), time.Duration(float64(i+1)*size)
 		if from >= s.To && !(s.From == s.To) {
 			return
 		}
-		cells[i][s.Answer] += max(min(s.To, to)-max(s.From, from), 1)
+		cells[i][pathOf(s)] += max(min(s.To, to)-max(s.From, from), 1)
 		if to >= s.To {
 			return
 		}
@@ -151,13 +164,15 @@ func spread(cells *[clientCells][3]time.Duration, s harness.Span, end time.Durat
 }
 
 // drawClient adds the line of a client to the path of each answer. A wrong answer is always visible.
-func drawClient(paths *[3]strings.Builder, cells *[clientCells][3]time.Duration, y, width int) {
+func drawClient(paths *[clientPaths]strings.Builder, cells *[clientCells][clientPaths]time.Duration, y, width int) {
 	kind := func(i int) int {
 		switch c := cells[i]; {
 		case c[harness.WrongAnswer] > 0:
 			return int(harness.WrongAnswer)
-		case c[harness.NoAnswer] > c[harness.RightAnswer]:
+		case c[harness.NoAnswer] > c[harness.RightAnswer]+c[slowPath]:
 			return int(harness.NoAnswer)
+		case c[slowPath] > c[harness.RightAnswer]:
+			return slowPath
 		case c[harness.RightAnswer] > 0:
 			return int(harness.RightAnswer)
 		}

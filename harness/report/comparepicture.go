@@ -28,7 +28,7 @@ type pictureSide struct {
 
 type pictureStrip struct {
 	Kind     string
-	Paths    [availability.Wrong + 1]string
+	Paths    [availability.Slow + 1]string
 	Faults   []rectangle
 	Served   link
 	HasWrong bool

@@ -128,7 +128,7 @@ func TestThePictureDrawsEachStateWhereItOccurred(t *testing.T) {
 	reads, writes := weaker.Sides[hitSide].Strips[0], weaker.Sides[hitSide].Strips[1]
 
 	// The partition lasts from part 10 to part 90.
-	if want := [...]string{"", "M0 0h50v1h-50zM90 0h30v1h-30z", "M50 0h40v1h-40z"}; reads.Paths != want || reads.Served.Text != "100%" {
+	if want := [...]string{"", "M0 0h50v1h-50zM90 0h30v1h-30z", "M50 0h40v1h-40z", ""}; reads.Paths != want || reads.Served.Text != "100%" {
 		t.Errorf("reads: %+v", reads)
 	}
 	if writes.Paths[0] != "M10 0h80v1h-80z" || writes.Served.Text != "0%" || writes.HasWrong || !reads.HasWrong {

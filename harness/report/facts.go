@@ -104,7 +104,7 @@ func availableText(r harness.Results) string {
 	if r.Available == nil {
 		return ""
 	}
-	text := "clients had responses for " + harness.Percent(*r.Available) + " of their time"
+	text := "clients had timely responses for " + harness.Percent(*r.Available) + " of their time"
 	if len(struckFaults(r.Faults)) > 0 {
 		text += ", from the first fault on"
 	}

@@ -38,9 +38,7 @@ func Gather(res harness.Results) (Input, error) {
 		return in, nil
 	}
 	in.Info, in.History, in.Events = recorded.Info, recorded.History, recorded.Events
-	if !slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.Served != harness.Served{} }) {
-		in.Results.MeasureServed(in.History, in.Info) // an earlier release has stored the results
-	}
+	in.completeServed()
 	if res.Dir == "" {
 		return in, nil
 	}
@@ -89,4 +87,25 @@ func GatherNight(n nights.Night, dir string) nights.Night {
 		}
 	}
 	return n
+}
+
+// completeServed measures what the stored results of an earlier release lack, and keeps the figures that they have.
+func (in *Input) completeServed() {
+	hasSlow := func(f harness.FaultResult) bool {
+		return f.Served.SlowReads != harness.Sides{} || f.Served.SlowWrites != harness.Sides{}
+	}
+	stored := in.Results.Faults
+	if slices.ContainsFunc(stored, hasSlow) {
+		return
+	}
+
+	in.Results.MeasureServed(in.History, in.Info)
+	for i, f := range stored {
+		if f.Served != (harness.Served{}) {
+			measured := &in.Results.Faults[i].Served
+			f.Served.SlowReads = measured.SlowReads
+			f.Served.SlowWrites = measured.SlowWrites
+			*measured = f.Served
+		}
+	}
 }

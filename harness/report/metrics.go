@@ -23,6 +23,7 @@ type Reading struct {
 
 	value    float64 // a fraction, a count or milliseconds; it orders the runs
 	hasWrong bool    // for the time that was served: some responses were incorrect
+	isSlow   bool    // for the time that was served: most of it was slow
 }
 
 // String returns the text, followed by the detail in parentheses.
@@ -33,7 +34,7 @@ func (r Reading) String() string {
 	return r.Text + " (" + r.Detail + ")"
 }
 
-// The names of the metrics, besides servedMetrics and trialOutages. They are the keys of [Compared].Metrics.
+// The names of the metrics, besides servedMetrics, timelyMetrics and trialOutages. They are the keys of [Compared].Metrics.
 const (
 	// These are about the time of the clients, which a blocked client distorts. Reports show servedMetrics instead.
 	metricAvailability   = "availability"
@@ -154,6 +155,8 @@ func (s service) addServed(all map[string]Reading) {
 		for _, kind := range availability.Kinds {
 			if reading, wasTried := s.reading(of, kind); wasTried {
 				all[servedMetrics[of][kind]] = reading
+				timely := s.tally(of, kind, 0).Available()
+				all[timelyMetrics[of][kind]] = Reading{Text: percent(timely), value: value(timely)}
 			}
 		}
 	}

@@ -87,7 +87,7 @@ func servedText(metrics map[string]Reading, of side) string {
 	var parts []string
 	wasTried := false
 	for kind, metric := range servedMetrics[of] {
-		parts = append(parts, kindNames[kind]+" "+cmp.Or(metrics[metric].Text, "not tried"))
+		parts = append(parts, kindNames[kind]+" "+cmp.Or(metrics[metric].String(), "not tried"))
 		wasTried = wasTried || metrics[metric].Text != ""
 	}
 	if !wasTried {

@@ -126,7 +126,7 @@ function draw() {
 
 function drawCalls(some) {
   const patience = 300 + (data.Allowance ?? 0), dot = 3000 / area.clientWidth
-  const bars = {none: '', right: '', wrong: ''}, dots = {...bars}
+  const bars = {none: '', delayed: '', right: '', wrong: ''}, dots = {...bars}
   for (const c of some) {
     dots[c.kind] += box(X(c.t), Y(c), dot, 3)
     if (!c.strip) continue
@@ -135,7 +135,7 @@ function drawCalls(some) {
       bars['is-' + c.outcome] = (bars['is-' + c.outcome] ?? '') + box(called, c.strip.Y, Math.max(end - called, 0.2), c.strip.H)
       continue
     }
-    bars.none += box(called, c.strip.Y, answered - called, c.strip.H)
+    bars[c.kind == 'none' ? 'none' : 'delayed'] += box(called, c.strip.Y, answered - called, c.strip.H)
     bars[c.kind] += box(answered, c.strip.Y, Math.max(end - answered, 0.2), c.strip.H)
   }
   for (const [picture, paths] of [['#strips', bars], ['#took', dots]]) {

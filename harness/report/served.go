@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -30,8 +31,14 @@ func (s side) nodes(affected []string) availability.Nodes {
 
 var kindNames = [...]string{availability.Reads: "reads", availability.Writes: "writes"}
 
-// servedMetrics has the name of the metric for each side and kind.
+// servedMetrics has the name of the metric for each side and kind. It includes slow responses.
 var servedMetrics = [...][len(availability.Kinds)]string{
+	hitSide:   {"minority_reads_responded", "minority_writes_responded"},
+	otherSide: {"majority_reads_responded", "majority_writes_responded"},
+}
+
+// timelyMetrics are like servedMetrics, but leave out slow responses. Only the JSON has them.
+var timelyMetrics = [...][len(availability.Kinds)]string{
 	hitSide:   {"minority_reads_served", "minority_writes_served"},
 	otherSide: {"majority_reads_served", "majority_writes_served"},
 }
@@ -83,12 +90,23 @@ func (s service) tally(of side, kind availability.Kind, skipped float64) (total 
 	return total
 }
 
-// reading returns the fraction of the faults in which a side served one kind, if that was tried.
+// reading returns the fraction of the faults in which a side served one kind, however slowly, if that was tried.
 func (s service) reading(of side, kind availability.Kind) (r Reading, wasTried bool) {
 	t := s.tally(of, kind, 0)
-	available := t.Available()
-	return Reading{Text: percent(available), value: value(available), hasWrong: t[availability.Wrong] > 0}, available != nil
+	served := t.Fraction(availability.Served, availability.Wrong, availability.Slow)
+	r = Reading{Text: percent(served), value: value(served), hasWrong: t[availability.Wrong] > 0, isSlow: isMostlySlow(t)}
+	if slow := t.Fraction(availability.Slow); isNotable(slow) {
+		r.Detail = percent(slow) + " slow"
+	}
+	return r, served != nil
 }
+
+func isMostlySlow(t availability.Tally) bool {
+	return t[availability.Slow] > t[availability.Served]+t[availability.Wrong]
+}
+
+// isNotable reports whether a fraction of slow responses is worth its space in a report.
+func isNotable(slow *float64) bool { return value(slow) >= 0.01 }
 
 // untried is the state of a part of a strip in which nothing was tried.
 const untried availability.State = -1
@@ -105,10 +123,12 @@ func (s service) strip(of side, kind availability.Kind, w window, parts int) []a
 			states[i] = untried
 		case t[availability.Wrong] > 0:
 			states[i] = availability.Wrong
-		case t[availability.Served] >= t[availability.Unserved]:
-			states[i] = availability.Served
-		default:
+		case t[availability.Unserved] > t[availability.Served]+t[availability.Slow]:
 			states[i] = availability.Unserved
+		case isMostlySlow(t):
+			states[i] = availability.Slow
+		default:
+			states[i] = availability.Served
 		}
 	}
 	return states
@@ -125,9 +145,11 @@ func affectedAt(faults []harness.FaultResult, at time.Duration) (nodes []string)
 }
 
 // stripLegend explains the characters of [stripText].
-const stripLegend = "o served, . not served, X wrong or lost"
+const stripLegend = "o served, s slow, . not served, X wrong or lost"
 
-var stateCharacters = map[availability.State]byte{untried: ' ', availability.Unserved: '.', availability.Served: 'o', availability.Wrong: 'X'}
+var stateCharacters = map[availability.State]byte{
+	untried: ' ', availability.Unserved: '.', availability.Served: 'o', availability.Slow: 's', availability.Wrong: 'X',
+}
 
 func stripText(states []availability.State) string {
 	text := make([]byte, len(states))
@@ -137,45 +159,67 @@ func stripText(states []availability.State) string {
 	return string(text)
 }
 
-// unserved has the fractions of the time in which one side did not serve reads and writes. A kind that was not tried is nil.
-type unserved [len(availability.Kinds)]*float64
+// fractions has a fraction of the time for the reads and for the writes of one side. A kind that was not tried is nil.
+type fractions [len(availability.Kinds)]*float64
+
+// unserved has the time in which one side was unavailable, and the further time in which it responded slowly.
+type unserved struct{ down, slow fractions }
 
 // unservedDuring returns the mean of some faults, in which longer ones count for more.
 func unservedDuring(of side, faults ...harness.FaultResult) (u unserved) {
+	onSide := func(s harness.Sides) *float64 { return [...]*float64{hitSide: s.Hit, otherSide: s.Others}[of] }
 	for _, kind := range availability.Kinds {
-		var down, length float64
+		var downMS, slowMS, totalMS float64
 		for _, f := range faults {
-			sides := [...]harness.Sides{availability.Reads: f.Served.Reads, availability.Writes: f.Served.Writes}[kind]
-			served := [...]*float64{hitSide: sides.Hit, otherSide: sides.Others}[of]
-			if served == nil || f.EndMS == nil {
+			timely, slow := f.Served.Reads, f.Served.SlowReads
+			if kind == availability.Writes {
+				timely, slow = f.Served.Writes, f.Served.SlowWrites
+			}
+			if onSide(timely) == nil || f.EndMS == nil {
 				continue
 			}
-			down += (1 - *served) * (*f.EndMS - f.StartMS)
-			length += *f.EndMS - f.StartMS
+			lengthMS := *f.EndMS - f.StartMS
+			downMS += remainder(*onSide(timely), value(onSide(slow))) * lengthMS
+			slowMS += value(onSide(slow)) * lengthMS
+			totalMS += lengthMS
 		}
-		if length > 0 {
-			u[kind] = new(down / length)
+		if totalMS > 0 {
+			u.down[kind] = new(downMS / totalMS)
+			u.slow[kind] = new(slowMS / totalMS)
 		}
 	}
 	return u
 }
 
-func (u unserved) wasTried() bool { return u != unserved{} }
-
-// pair returns a text such as "0% / 100%".
-func (u unserved) pair() string {
-	if !u.wasTried() {
-		return "–"
-	}
-	return percent(u[availability.Reads]) + " / " + percent(u[availability.Writes])
+// remainder returns what two fractions leave of the whole. It drops the rounding error, which would be shown as "<0.1%".
+func remainder(a, b float64) float64 {
+	const precision = 1e12
+	return math.Round((1-a-b)*precision) / precision
 }
 
-// labelled returns texts such as "reads 0%", for the kinds that were tried.
+func (u unserved) wasTried() bool { return u != unserved{} }
+
+func (u unserved) wasSlow() bool { return slices.ContainsFunc(u.slow[:], isNotable) }
+
+// pair returns a text such as "0% / 100%".
+func (f fractions) pair() string {
+	if f == (fractions{}) {
+		return "–"
+	}
+	return percent(f[availability.Reads]) + " / " + percent(f[availability.Writes])
+}
+
+// labelled returns texts such as "reads 0%" or "writes 10% (another 80% slow)", for the kinds that were tried.
 func (u unserved) labelled() (texts []string) {
-	for kind, fraction := range u {
-		if fraction != nil {
-			texts = append(texts, kindNames[kind]+" "+percent(fraction))
+	for kind, down := range u.down {
+		if down == nil {
+			continue
 		}
+		text := kindNames[kind] + " " + percent(down)
+		if isNotable(u.slow[kind]) {
+			text += " (another " + percent(u.slow[kind]) + " slow)"
+		}
+		texts = append(texts, text)
 	}
 	if len(texts) == 0 {
 		return []string{"–"}

@@ -345,6 +345,13 @@ func unavailableRow(name, hit, others string) string {
 
 var unavailableHead = unavailableRow("unavailable (reads / writes)", "affected nodes", "other nodes")
 
+// slowRow follows a row of a table of unavailability if the nodes were also slow.
+func (p *printer) slowRow(hit, others unserved) {
+	if hit.wasSlow() || others.wasSlow() {
+		p.line(unavailableRow("    available, but slow", hit.slow.pair(), others.slow.pair()))
+	}
+}
+
 // silence writes for how much of each kind of fault the nodes served no reads, and no writes. An application has its grid instead.
 func (p *printer) silence(r harness.Results) {
 	if g := spreadOf(r); g != nil {
@@ -373,7 +380,8 @@ func (p *printer) silence(r harness.Results) {
 			p.line("    " + p.style.dim("…"))
 			break
 		}
-		p.line(unavailableRow("  "+harness.Counted(len(kinds[name]), name+" fault"), hit.pair(), others.pair()))
+		p.line(unavailableRow("  "+harness.Counted(len(kinds[name]), name+" fault"), hit.down.pair(), others.down.pair()))
+		p.slowRow(hit, others)
 	}
 	if r.Ops.Aborted > 0 {
 		p.paragraph("  ", 2, p.style.plain, r.Ops.AbortedText()+".")
@@ -401,8 +409,10 @@ func (p *printer) outages(in Input) {
 			return
 		}
 		name := fmt.Sprintf("#%d %s", f.ID, clean(faultname.WithoutSites(f.Fault), 28))
-		row := unavailableRow(name, unservedDuring(hitSide, f).pair(), unservedDuring(otherSide, f).pair())
+		hit, others := unservedDuring(hitSide, f), unservedDuring(otherSide, f)
+		row := unavailableRow(name, hit.down.pair(), others.down.pair())
 		p.line(row + padLeft(recoveryText(f.Recovery), recoveryWidth))
+		p.slowRow(hit, others)
 	}
 }
 

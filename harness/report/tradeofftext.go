@@ -138,6 +138,7 @@ const negligible = 0.1
 type kindPhrase struct {
 	kind      availability.Kind
 	isPartial bool // the sentence is true of only most of them
+	isSlow    bool // they were served, but slowly
 }
 
 // kindsOn returns the kinds that a side did not serve, and those that it did. A kind that was not tried is in neither list.
@@ -148,6 +149,7 @@ func (c *Compared) kindsOn(of side) (down, up []kindPhrase) {
 		switch {
 		case !wasTried:
 		case c.serves(of, kind):
+			phrase.isSlow = served.isSlow
 			up = append(up, phrase)
 		default:
 			down = append(down, phrase)
@@ -160,10 +162,14 @@ func (c *Compared) kindsOn(of side) (down, up []kindPhrase) {
 func kindList(kinds []kindPhrase) string {
 	var whole, partial []string
 	for _, k := range kinds {
+		name := kindNames[k.kind]
+		if k.isSlow {
+			name += " (slow)"
+		}
 		if k.isPartial {
-			partial = append(partial, "most "+kindNames[k.kind])
+			partial = append(partial, "most "+name)
 		} else {
-			whole = append(whole, kindNames[k.kind])
+			whole = append(whole, name)
 		}
 	}
 	return prose.And(append(whole, partial...))
@@ -242,7 +248,7 @@ func (c *Comparison) shortcomings(t *Compared) (all []string) {
 	case hasSides:
 		all = append(all, "exceeded the limit of "+span(c.MaxOutageMS))
 	default:
-		all = append(all, "responded only "+t.Metrics[metricAvailability].Text+" of the time")
+		all = append(all, "had timely responses only "+t.Metrics[metricAvailability].Text+" of the time")
 	}
 	if missed := t.tradeoff.missed; len(missed) > 0 {
 		all = append(all, "missed "+clean(prose.And(missed), 200))

@@ -19,7 +19,7 @@ func Sides(affected []string) (hit, others Nodes) {
 }
 
 // Tally is the time that some nodes have spent in each [State].
-type Tally [Wrong + 1]time.Duration
+type Tally [Slow + 1]time.Duration
 
 // Plus returns the sum of two tallies.
 func (t Tally) Plus(other Tally) Tally {
@@ -30,7 +30,7 @@ func (t Tally) Plus(other Tally) Tally {
 }
 
 // Tried returns the time about which something is known.
-func (t Tally) Tried() time.Duration { return t[Unserved] + t[Served] + t[Wrong] }
+func (t Tally) Tried() time.Duration { return t[Unserved] + t[Served] + t[Wrong] + t[Slow] }
 
 // Fraction returns the fraction of the time in some states, or nil if nothing was tried.
 func (t Tally) Fraction(states ...State) *float64 {
@@ -44,7 +44,7 @@ func (t Tally) Fraction(states ...State) *float64 {
 	return new(float64(part) / float64(t.Tried()))
 }
 
-// Available returns the fraction of the time with responses, correct or not, or nil if nothing was tried.
+// Available returns the fraction of the time with responses within [Patience], correct or not, or nil if nothing was tried.
 func (t Tally) Available() *float64 { return t.Fraction(Served, Wrong) }
 
 // Count returns how many of some nodes had clients.
@@ -65,10 +65,10 @@ func (t Timeline) Tally(nodes Nodes, kind Kind, from, to time.Duration) (total T
 	return total
 }
 
-// Failing returns the part of the [Unserved] time between two times that slow responses do not explain.
+// Failing returns the time between two times in which requests failed, or got no response before the end.
 func (t Timeline) Failing(nodes Nodes, kind Kind, from, to time.Duration) (total time.Duration) {
 	for p := range t.periods(nodes, kind, from, to) {
-		if p.state == Unserved && !p.isSlowBefore(to) {
+		if p.lacksResponse() && !p.isSlowBefore(to) {
 			total += p.to - p.from
 		}
 	}
@@ -115,7 +115,7 @@ func (t Timeline) Stop(nodes Nodes, from, to time.Duration) (stop Stop, isKnown 
 			switch {
 			case p.isSlowBefore(to):
 				add(p.from, p.to, waiting)
-			case p.state == Unserved:
+			case p.lacksResponse():
 				add(p.from, p.to, failing)
 			case kind == Writes:
 				add(p.from, p.to, writing)

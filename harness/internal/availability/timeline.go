@@ -39,9 +39,10 @@ const (
 	Unserved State = iota
 	Served
 	Wrong // the response was incorrect, or the write was lost
+	Slow  // a request waited longer than [Patience] for a node that was still serving
 )
 
-// Patience is how long a response may take, apart from the distance between regions. The wait for a slower one is [Unserved].
+// Patience is how long a response may take, apart from the distance between regions. The wait for a slower one is [Slow].
 const Patience = 300 * time.Millisecond
 
 // ChangedNothing reports whether a node responded to an operation without performing it, as when a lock is held or a transaction
@@ -79,6 +80,9 @@ type node struct {
 type track struct {
 	periods []period
 	latest  *sample // its periods depend on the next sample
+	// slowUntil is the heal before which the node has responded slowly. It is 0 if an operation has failed since.
+	slowUntil time.Duration
+	isFailing bool // an operation has failed, and none has succeeded since
 }
 
 type period struct {
@@ -88,6 +92,9 @@ type period struct {
 	respondedAt time.Duration
 }
 
+// lacksResponse reports whether requests failed in the period, or were still waiting.
+func (p period) lacksResponse() bool { return p.state == Unserved || p.state == Slow }
+
 // isSlowBefore reports whether the period is the wait for a response that came before a time.
 func (p period) isSlowBefore(end time.Duration) bool { return p.respondedAt > 0 && p.respondedAt < end }
 
@@ -95,13 +102,14 @@ func (p period) isSlowBefore(end time.Duration) bool { return p.respondedAt > 0 
 type sample struct {
 	call, end   time.Duration
 	first, last State
-	failed      bool // it was rejected, or it timed out
+	failed      bool  // it was rejected, or it timed out
+	wait        State // what first and last mean where they are Unserved: that, or Slow
 }
 
 // Of returns the timeline of a run.
 func Of(run Run) Timeline {
 	t := Timeline{nodes: map[string]*node{}}
-	b := builder{Run: run, changes: faultChanges(run)}
+	b := builder{Run: run, changes: faultChanges(run), heals: healTimes(run)}
 	for i := range run.History.Pairs {
 		p := &run.History.Pairs[i]
 		if !p.InLoad() || p.Call >= run.End || p.RateLimited || p.Abandoned {
@@ -124,6 +132,7 @@ func Of(run Run) Timeline {
 type builder struct {
 	Run
 	changes []time.Duration
+	heals   []time.Duration
 }
 
 // faultChanges returns the times at which a fault took effect or began to heal, in order. A sample says nothing about the time after one.
@@ -132,6 +141,18 @@ func faultChanges(run Run) []time.Duration {
 	for _, s := range run.History.Strikes {
 		if s.Struck() {
 			times = append(times, s.Start, HealOf(s, run.End))
+		}
+	}
+	slices.Sort(times)
+	return times
+}
+
+// healTimes returns the times at which a fault began to heal, in order.
+func healTimes(run Run) []time.Duration {
+	var times []time.Duration
+	for _, s := range run.History.Strikes {
+		if s.Struck() {
+			times = append(times, HealOf(s, run.End))
 		}
 	}
 	slices.Sort(times)
@@ -158,6 +179,7 @@ func (b builder) add(n *node, p *history.Pair) {
 		return
 	}
 	next.failed = next.last == Unserved && (continuesOutage || !ChangedNothing(p))
+	next.wait = b.classifyWait(t, p, next)
 	n.record(request{
 		call: next.call, end: next.end, kind: KindOf(p),
 		isSlow: next.first == Unserved, failed: next.failed, wrote: KindOf(p) == Writes && next.last != Unserved,
@@ -178,6 +200,34 @@ func (b builder) add(n *node, p *history.Pair) {
 	if next.end-next.call > b.Patience {
 		n.blockedUntil = max(n.blockedUntil, next.end)
 	}
+}
+
+// classifyWait decides whether the wait for an operation was [Slow] or [Unserved]. It must see all samples of the track, in order.
+func (b builder) classifyWait(t *track, p *history.Pair, s sample) State {
+	if s.failed {
+		t.isFailing = true
+		t.slowUntil = 0
+	} else if s.last != Unserved {
+		t.isFailing = false
+	}
+	// A response that changed nothing does not show that a failing node has recovered.
+	if t.isFailing || s.first != Unserved {
+		return Unserved
+	}
+
+	next, _ := slices.BinarySearch(b.heals, p.Call+1)
+	if next == len(b.heals) {
+		return Slow
+	}
+	heal := b.heals[next]
+	if p.Return < heal {
+		t.slowUntil = heal
+	}
+	// A node that is merely slow also has requests in progress at the heal, but unlike a blocked node, it has completed others.
+	if t.slowUntil == heal {
+		return Slow
+	}
+	return Unserved
 }
 
 func (b builder) sampleOf(p *history.Pair) (s sample, isSample bool) {
@@ -216,7 +266,7 @@ func (b builder) extend(t *track, next time.Duration, agrees bool) {
 	from := s.call
 	if s.first == Unserved {
 		from = min(s.end, next)
-		t.append(period{s.call, from, Unserved, respondedAt})
+		t.append(period{s.call, from, s.wait, respondedAt})
 	}
 
 	to := next
@@ -226,10 +276,11 @@ func (b builder) extend(t *track, next time.Duration, agrees bool) {
 	if change, _ := slices.BinarySearch(b.changes, from+1); change < len(b.changes) && b.changes[change] < next {
 		to = min(s.end+b.Patience, b.changes[change])
 	}
-	if s.last != Unserved {
-		respondedAt = 0
+	if s.last == Unserved {
+		t.append(period{from, to, s.wait, respondedAt})
+	} else {
+		t.append(period{from, to, s.last, 0})
 	}
-	t.append(period{from, to, s.last, respondedAt})
 }
 
 func (t *track) append(p period) {

@@ -17,7 +17,7 @@
   operations  357 succeeded, 32 failed, 11 indeterminate; latency p50 992 µs, p99 700 ms, max 900 ms
   accounting  400 operations: 357 checked, 11 indeterminate, 32 failed without effect, 0 malformed, 0
               unchecked
-  available   clients had responses for 81% of their time, from the first fault on
+  available   clients had timely responses for 81% of their time, from the first fault on
   errors      32 operations definitely failed, and 11 operations may or may not have taken effect. No anomaly
               was found.
   recovery    Recovery took at most 500 ms
@@ -35,7 +35,8 @@
   unavailable (reads / writes)  affected nodes   other nodes      recovery
   #1 partition:minority            100% / 100%      11% / 5%  not measured
   #2 kill:one                      100% / 100%     44% / 34%        200 ms
-  #3 partition:leader              100% / 100%      0% / 28%        500 ms
+  #3 partition:leader              100% / 100%       0% / 0%        500 ms
+      available, but slow              0% / 0%      0% / 28%
 
   rerun       capsize run raft --workload register --nemesis partition:minority,kill:one --time-limit 20s \
               --seed 8821
