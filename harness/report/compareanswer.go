@@ -81,8 +81,11 @@ func (c *Comparison) tradeoffClauses(someAreOpen bool) (clauses []string) {
 			served = "served both sides"
 		}
 		harm := "returned incorrect results"
-		if t.LostWrites > 0 {
+		switch {
+		case t.LostWrites > 0:
 			harm = "lost writes"
+		case t.converged():
+			harm += ", and " + convergedText
 		}
 		clauses = append(clauses, targetName(t.Target)+" "+served+", but "+harm)
 	}

@@ -73,11 +73,21 @@ func (c *Comparison) screenColumns() (all []screenColumn) {
 		all = append(all, column)
 	}
 
-	verdict := screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict}
+	return append(all, screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict, legend: c.verdictLegend()})
+}
+
+// verdictLegend explains the marks of [Compared.briefVerdict], or returns "".
+func (c *Comparison) verdictLegend() string {
+	var entries []string
 	if slices.ContainsFunc(c.Targets, (*Compared).isKeptDespiteBugs) {
-		verdict.legend = "* has known bugs"
+		entries = append(entries, "* has known bugs")
 	}
-	return append(all, verdict)
+	for _, t := range c.Targets {
+		if t.assessed.Verdict == correctness.KnownIncorrect {
+			entries = append(entries, knownViolationMark+" in an earlier test, "+targetName(t.Target)+" "+t.assessed.Known)
+		}
+	}
+	return strings.Join(entries, "; ")
 }
 
 func twoLines(title string) [2]string {

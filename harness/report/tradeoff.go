@@ -16,6 +16,9 @@ type tradeoff struct {
 	missed    []string // performance requirements
 }
 
+// knownViolationMark refers to the legend of the terminal's table, because the runs in the table do not show the violation.
+const knownViolationMark = "†"
+
 // groups has the name of each verdict, a shorter one for the terminal, its mark, and the class that gives it a color.
 var groups = [...]struct {
 	name, brief string
@@ -24,7 +27,7 @@ var groups = [...]struct {
 }{
 	correctness.Correct:        {"Correct", "correct", markKept, "valid"},
 	correctness.KeptUnpromised: {"Kept, but not promised", "unpromised", markUnpromised, "slow"},
-	correctness.KnownIncorrect: {"Known violation", "incorrect", markViolated, "allowed"},
+	correctness.KnownIncorrect: {"Known violation", "incorrect" + knownViolationMark, markViolated, "allowed"},
 	correctness.Incorrect:      {"Incorrect results", "incorrect", markViolated, "allowed"},
 	correctness.LostData:       {"Lost writes", "lost writes", markViolated, "violation"},
 	correctness.NoVerdict:      {"No verdict", "no verdict", markUndecided, "unknown"},

@@ -212,7 +212,24 @@ func (c *Comparison) violationText(t *Compared) citedText {
 	if cause := t.causeOf(worst); cause != causeUnpromised {
 		text = text.and(uncited(", " + cause))
 	}
+	if t.converged() {
+		text = text.and(uncited(", and " + convergedText))
+	}
 	return text
+}
+
+const convergedText = "converged afterwards"
+
+// converged reports whether a target's worst violation was temporary: it lost no write, and each of its runs with the comparison's own
+// faults passed the check of convergence.
+func (c *Compared) converged() bool {
+	if c.assessed.Verdict != correctness.Incorrect || c.assessed.Worst.Kind != correctness.OwnFaults {
+		return false
+	}
+	passed := func(check harness.Check) bool {
+		return check.Guarantee == harness.Converges && check.Verdict == harness.Valid
+	}
+	return !slices.ContainsFunc(c.runs, func(in Input) bool { return !slices.ContainsFunc(in.Results.Checks, passed) })
 }
 
 // undecidedText follows the name of a target without a verdict.
