@@ -36,7 +36,7 @@ func (k *keyReads) wasRead() bool {
 }
 
 func (k *keyReads) add(p *history.Pair, adaptive bool) {
-	served := p.Answered() && !p.Aborted && !p.Abandoned
+	served := p.WasServed()
 	k.responded = k.responded || served
 	k.lastProcess = p.Process
 	if !served {

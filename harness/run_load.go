@@ -293,7 +293,7 @@ func (l *load) onlyReads(call Call) bool {
 
 // observe notes the completion of a worker's call, and passes it to the generator if that is an [Observer].
 func (l *load) observe(w *worker, completion history.Op) {
-	if !wasServed(completion) {
+	if !completion.WasServed() {
 		l.hadFailures.Store(true)
 	}
 	if l.gate != nil {
@@ -313,11 +313,6 @@ func (l *load) observe(w *worker, completion history.Op) {
 		defer l.mu.Unlock()
 		observer.Observe(w.id, w.current, completion)
 	}
-}
-
-// wasServed reports whether an operation got a response that another attempt would not improve.
-func wasServed(completion history.Op) bool {
-	return completion.Answered() && !completion.Aborted && !completion.Abandoned
 }
 
 // due returns when the next call of a worker is due. Each worker has a timetable of its own, with a call at a random time

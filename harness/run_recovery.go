@@ -108,7 +108,7 @@ func later(a, b time.Time) time.Time {
 // nextPause slows a worker down. A healthy cluster passes at once, and one that is stuck gets about a hundred calls from each worker. After
 // a response the pause grows only slowly, because a workload such as that of locks may need many calls to reach a new key.
 func nextPause(pause time.Duration, completion history.Op) time.Duration {
-	if wasServed(completion) {
+	if completion.WasServed() {
 		return pause + 200*time.Microsecond
 	}
 	return pause + pause/10 + time.Millisecond

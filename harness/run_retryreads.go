@@ -111,7 +111,7 @@ func (u *untilFailing) Next(ask Ask) (Call, bool) {
 
 func (u *untilFailing) Observe(worker int, _ Call, completion history.Op) {
 	u.failures[worker]++
-	if wasServed(completion) {
+	if completion.WasServed() {
 		u.failures[worker] = 0
 	}
 }

@@ -14,7 +14,7 @@ const (
 	minMembership, maxMembership = 5 * time.Second, 25 * time.Second
 	// maxFailures is the number of consecutive failures after which a member rejoins. Each phase of a run has new clients, which are not members.
 	maxFailures = 2
-	// drainStallTimeout is how long the final consumers wait for a record. A rebalance first waits for the sessions of former members.
+	// drainStallTimeout is how long the final consumers wait for a new record. A rebalance first waits for the sessions of former members.
 	drainStallTimeout = 2 * finalStallTimeout
 )
 
@@ -108,8 +108,15 @@ type groupDrain struct {
 	markers    map[string][]int64   // by key: the values that have been sent
 	unmarked   []string             // the keys without an acknowledged marker
 	undrained  []string             // the keys of which no marker has been polled
+	polled     map[recordID]bool    // since the final calls began
 	now        time.Duration
 	progressAt time.Duration
+}
+
+// recordID identifies a record of a log.
+type recordID struct {
+	key    string
+	offset int64
 }
 
 // Restart begins the final calls again, with new markers.
@@ -118,7 +125,7 @@ func (d *groupDrain) Restart() { d.members = nil }
 func (d *groupDrain) Next(ask harness.Ask) (harness.Call, bool) {
 	if d.members == nil {
 		*d = groupDrain{
-			load: d.load, members: map[int]*groupMember{}, markers: map[string][]int64{},
+			load: d.load, members: map[int]*groupMember{}, markers: map[string][]int64{}, polled: map[recordID]bool{},
 			unmarked: slices.Clone(d.load.keys), undrained: slices.Clone(d.load.keys), progressAt: ask.Now,
 		}
 	}
@@ -160,7 +167,11 @@ func (d *groupDrain) Observe(worker int, call harness.Call, completion history.O
 	}
 	key, records := polledOf(completion.Value)
 	for _, record := range records {
-		d.progressAt = d.now
+		// A group that cannot commit repeats the same records forever.
+		if id := (recordID{key, record[0]}); !d.polled[id] {
+			d.polled[id] = true
+			d.progressAt = d.now
+		}
 		if slices.Contains(d.markers[key], record[1]) {
 			d.undrained = slices.DeleteFunc(d.undrained, func(other string) bool { return other == key })
 		}

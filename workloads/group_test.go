@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
@@ -91,6 +92,36 @@ func TestAMemberWhoseClientWasReplacedJoinsAgain(t *testing.T) {
 	}
 	if want := []string{"subscribe", "poll", "poll", "subscribe", "poll", "subscribe"}; !slices.Equal(made, want) {
 		t.Errorf("got %q, want %q", made, want)
+	}
+}
+
+func TestOnlyNewRecordsKeepTheFinalDrainGoing(t *testing.T) {
+	const deadline = 5 * time.Minute
+	for name, c := range map[string]struct {
+		offsetAt  func(now time.Duration) int64
+		isStalled bool
+	}{
+		"repeated records": {func(now time.Duration) int64 { return int64(now/time.Second) % 5 }, true},
+		"new records":      {func(now time.Duration) int64 { return int64(now / time.Second) }, false},
+		"older new ones":   {func(now time.Duration) int64 { return int64((deadline - now) / time.Second) }, false},
+	} {
+		_, final := workloads.ConsumerGroup().New(harness.Load{Nodes: []string{"n1"}, Workers: 2})
+		var now time.Duration
+		for ; now < deadline; now += time.Second {
+			call, hasNext := final.Next(harness.Ask{Worker: 1, Now: now})
+			if !hasNext {
+				break
+			}
+			completion := history.Op{Type: history.OK}
+			if call.F == logs.Poll {
+				records := []any{[]int64{c.offsetAt(now), 1}}
+				completion.Value = []any{[]any{logs.Poll, []any{[]any{"k0", records}}}}
+			}
+			final.(harness.Observer).Observe(1, call, completion)
+		}
+		if c.isStalled && now > time.Minute || !c.isStalled && now < deadline {
+			t.Errorf("%s: the drain ended after %v", name, now)
+		}
 	}
 }
 

@@ -71,6 +71,10 @@ type Op struct {
 // Answered reports whether the system served the call, even if it said no.
 func (o *Op) Answered() bool { return o.Type == OK || o.ConditionFailed || o.Aborted || o.Abandoned }
 
+// WasServed reports whether the call got a response that another attempt would not improve: it was answered, and neither aborted nor
+// abandoned.
+func (o *Op) WasServed() bool { return o.Answered() && !o.Aborted && !o.Abandoned }
+
 // Pair is an operation: an invocation together with its completion, if there was one. What checkers read again for
 // every key comes first, so that it is in one or two cache lines.
 type Pair struct {
@@ -107,6 +111,12 @@ func (p *Pair) InLoad() bool { return !p.Final && !p.Recovery }
 // Answered reports whether the system served the call, even if it said no.
 func (p *Pair) Answered() bool {
 	return p.Outcome == OK || p.ConditionFailed || p.Aborted || p.Abandoned
+}
+
+// WasServed is [Op.WasServed] of the operation's completion.
+func (p *Pair) WasServed() bool {
+	completion := p.finish()
+	return completion.WasServed()
 }
 
 // Returned reports whether the operation is known to be over: it returned ok or fail. An info is not over: its effect

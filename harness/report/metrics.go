@@ -308,7 +308,7 @@ func compareRecoveries(a, b harness.Recovery) int {
 func throughput(in Input) float64 {
 	calls := 0
 	for i := range in.History.Pairs {
-		if p := &in.History.Pairs[i]; p.Answered() && !p.Aborted && !p.Abandoned && p.InLoad() {
+		if p := &in.History.Pairs[i]; p.WasServed() && p.InLoad() {
 			calls++
 		}
 	}
