@@ -40,6 +40,7 @@ func family() *product.Family {
 		// These are Galera's. A connection to port 4444 aborts a state transfer.
 		PeerPorts: []int{4444, 4567, 4568},
 		About: harness.About{
+			Routed: true, // a replica's clients are taken to its primary
 			// At the default level, REPEATABLE READ, the writes of InnoDB and of TiDB's pessimistic transactions act on the latest rows
 			// instead of the snapshot. So updates can be lost, and no more than read committed is certain.
 			Promises:       []harness.Guarantee{harness.ReadCommitted, harness.Durable, harness.DefiniteErrors},

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 )
 
@@ -16,6 +17,17 @@ func launch(variables string) product.Launch {
 		env[name] = value
 	}
 	return product.Launch{Env: env, ReadFile: func(path string) string { return map[string]string{"/secret": "filed\n"}[path] }}
+}
+
+func TestAProjectIsRoutedButTheBuiltInGaleraIsNot(t *testing.T) {
+	for _, target := range Targets() {
+		if harness.AboutOf(target).Routed {
+			t.Errorf("%s is routed, although each node serves its own clients", target.Name())
+		}
+	}
+	if !Protocol().Family.Complete(harness.About{}).Routed {
+		t.Error("a Compose project is not routed, although a replica's clients use its primary")
+	}
 }
 
 func TestLogin(t *testing.T) {

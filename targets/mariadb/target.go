@@ -44,7 +44,10 @@ func Targets() []harness.Target {
 	local := layout("mariadb", "Galera; reads from local state", 0)
 	local.About.Ladder = []string{"mariadb/sync-wait"}
 	local.About.Documented["stale read"] = limitations
-	return datastore.Targets(Protocol(), local, layout("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7))
+
+	galera := Protocol()
+	galera.Family.About.Routed = false // each node serves its own clients: see asPeers
+	return datastore.Targets(galera, local, layout("mariadb/sync-wait", "Galera; wsrep_sync_wait=7", 7))
 }
 
 func layout(name, summary string, syncWait int) datastore.Layout {
