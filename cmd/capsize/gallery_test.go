@@ -277,7 +277,7 @@ func keepExhibit(t *testing.T, from, to string) string {
 
 // found returns the tables of what the gallery shows and what the faults cost, for the manual.
 func found(t *testing.T) (text, costs string) {
-	costs = "| target | reads unavailable | writes unavailable | recovery time | p99 write latency | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
+	costs = "| target | reads slow or unavailable | writes slow or unavailable | recovery time | p99 write latency | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
 	text = "| target | tested version | anomalies found (in how many runs) | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally

@@ -464,11 +464,16 @@ func (p *galleryPage) checkPicture() {
 			p.Fatal(err)
 		}
 		served := in.Results.Faults[0].Served
+		slow := [][]*float64{{served.SlowReads.Hit, served.SlowWrites.Hit}, {served.SlowReads.Others, served.SlowWrites.Others}}
 		for i, fractions := range [][]*float64{{served.Reads.Hit, served.Writes.Hit}, {served.Reads.Others, served.Writes.Others}} {
 			shown := textOf(find(picture, "div", "side")[i])
-			for kind, fraction := range fractions {
-				if fraction != nil && !strings.Contains(shown, []string{"reads", "writes"}[kind]+harness.Percent(*fraction)) {
-					p.Errorf("the picture of %s says %q, but its run has %.3f", row.Target, shown, *fraction)
+			for kind, timely := range fractions {
+				if timely == nil {
+					continue
+				}
+				fraction := *timely + *slow[i][kind]
+				if !strings.Contains(shown, []string{"reads", "writes"}[kind]+harness.Percent(fraction)) {
+					p.Errorf("the picture of %s says %q, but its run has %.3f", row.Target, shown, fraction)
 				}
 			}
 		}
