@@ -104,6 +104,8 @@ type Anomaly struct {
 	Shows    string   `yaml:"shows"` // the name of a finding
 	Log      string   `yaml:"log"`   // a text with which a server's log confirms it, if any does
 	IsQuick  bool     `yaml:"quick"` // it is in the system tier, and not only in the nightly one
+	// Tolerates has the anomalies that the vendor documents for the control.
+	Tolerates []string `yaml:"tolerates"`
 }
 
 // Project is a Compose project in testdata/compose. It is safe as it is, and unsafe with one variable.
@@ -111,7 +113,7 @@ type Project struct {
 	Name   string `yaml:"name"`
 	Dir    string `yaml:"-"`
 	Target string `yaml:"target"` // a built-in target with the same stand-in image
-	Unsafe string `yaml:"unsafe"` // NAME=VALUE
+	Unsafe string `yaml:"unsafe"` // NAME=VALUE, or "" if the project only adds a topology to the others
 	// Schedule is the text of a schedule that exposes the unsafe setting. By default, all nodes lose power.
 	Schedule  string        `yaml:"schedule"`
 	TimeLimit time.Duration `yaml:"time_limit"`
@@ -119,6 +121,7 @@ type Project struct {
 	Flags     []string      `yaml:"flags"`
 	IsSlow    bool          `yaml:"slow"` // to simulate, so only one safe run is repeated
 	KnownBug  KnownBug      `yaml:"known_bug"`
+	Tolerates []string      `yaml:"tolerates"` // anomalies that the vendor documents for the safe configuration
 }
 
 // KnownBug says how a simulation of a project, in its safe configuration, shows one of the datastore's known bugs. It may be the zero value.

@@ -27,27 +27,43 @@ projects:
   - name: mongodb
     target: mongodb
     unsafe: WRITE_CONCERN=1
-    flags: [--require, durable]
-    time_limit: 30s
+    schedule: &failover "- {at: 3s, for: 25s, fault: 'partition:leader'}"
+    time_limit: 40s
     violation: lost
+    tolerates: &local [stale read, dirty read, vanished write]
+    slow: true
+  - name: mongodb-arbiter
+    target: mongodb
+    unsafe: WRITE_CONCERN=1
+    schedule: *failover
+    time_limit: 40s
+    violation: lost
+    tolerates: *local
+    slow: true
+  - name: mongodb-sharded
+    target: mongodb
+    schedule: "- {at: 3s, for: 25s, fault: 'partition:large.leader'}"
+    time_limit: 40s
+    tolerates: *local
     slow: true
 supervised: [mongodb]
 
-# A control may show what its setting permits, such as a stale read, so most rows require only one guarantee.
 anomalies:
   - target: mongodb/w1
     control: mongodb
     schedule: "- {at: 1s, for: 6s, fault: 'partition:leader'}"
-    flags: [--time-limit, 9s, --rate, "30", --require, durable]
+    flags: [--time-limit, 9s, --rate, "30"]
     shows: lost write
     log: Rollback complete
+    tolerates: *local
     quick: true
   - target: mongodb/arbiter
     control: mongodb
     schedule: &partition "- {at: 3s, for: 9s, fault: 'partition:leader'}"
-    flags: [--time-limit, 16s, --require, durable]
+    flags: [--time-limit, 16s]
     shows: lost write
     log: Rollback complete
+    tolerates: *local
   # The isolated primary keeps serving until its election timeout, while the new one accepts writes.
   - target: mongodb,settings.electionTimeoutMillis=10000
     control: mongodb/linearizable,settings.electionTimeoutMillis=10000
@@ -66,26 +82,24 @@ anomalies:
   - target: mongodb/causal-w1
     control: mongodb/causal
     schedule: *partition
-    flags: [--time-limit, 16s, --workload, set, --require, read-your-writes]
-    shows: lost write
+    flags: [--time-limit, 16s, --workload, set]
+    shows: missed own write
     log: Rollback complete
+    tolerates: [stale read]
   - target: mongodb/causal-w1
     control: mongodb/causal
     schedule: *partition
-    flags: [--time-limit, 16s, --require, causal]
+    flags: [--time-limit, 16s]
     shows: lost write
     log: Rollback complete
+    tolerates: [stale read]
   - target: mongodb/w1
     control: mongodb/linearizable
     schedule: *partition
-    flags: [--time-limit, 16s, --workload, list-append, --require, snapshot-isolation]
+    flags: [--time-limit, 16s, --workload, list-append]
     shows: lost write
     log: Rollback complete
-  - target: mongodb/w1
-    control: mongodb
-    schedule: "- {at: 3s, for: 1s, fault: 'unplug:all'}"
-    flags: [--time-limit, 12s, --require, durable]
-    shows: lost write
+    tolerates: [write skew]
   # Retries must not apply an increment twice.
   - control: mongodb/driver
     schedule: &mixed |

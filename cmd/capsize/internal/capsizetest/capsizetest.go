@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -106,4 +107,10 @@ func ShellEnviron(t *testing.T) []string {
 	return append(os.Environ(), Variable+"=1", "PATH="+bin+":"+os.Getenv("PATH"), "XDG_CONFIG_HOME="+t.TempDir(), "GOENV="+goSettings,
 		"GIT_CONFIG_GLOBAL="+os.DevNull,
 		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com")
+}
+
+// IsValidExcept reports whether a run is valid, or is conclusive and has only tolerated anomalies, which its target does not rule out.
+func IsValidExcept(res harness.Results, tolerated []string) bool {
+	isOther := func(name string) bool { return !slices.Contains(tolerated, name) }
+	return res.Verdict == harness.Valid || res.Verdict == harness.Allowed && res.Inconclusive == "" && !slices.ContainsFunc(Anomalies(res), isOther)
 }

@@ -70,10 +70,13 @@ func testEachDatastore(t *testing.T, runtime string, common ...string) {
 			}
 			t.Run(p.Name+"/safe/"+seed, func(t *testing.T) {
 				t.Parallel()
-				if res := run(t, "--seed", seed); res.Verdict != harness.Valid {
+				if res := run(t, "--seed", seed); !capsizetest.IsValidExcept(res, p.Tolerates) {
 					t.Error("the run is not valid")
 				}
 			})
+		}
+		if p.Unsafe == "" {
+			continue
 		}
 		t.Run(p.Name+"/unsafe", func(t *testing.T) {
 			t.Parallel()

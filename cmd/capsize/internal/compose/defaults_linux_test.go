@@ -82,6 +82,9 @@ func TestEachDatastoreWithDefaults(t *testing.T) {
 					t.Error("the run is not valid")
 				}
 			})
+			if p.Unsafe == "" {
+				continue
+			}
 			t.Run(p.Name+"/unsafe", func(t *testing.T) {
 				res := run(t, "--env", p.Unsafe)
 				admitsGap := res.Verdict == harness.Valid && strings.Contains(strings.Join(res.Notes, " "), "never lost power together")

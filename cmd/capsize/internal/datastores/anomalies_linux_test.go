@@ -75,7 +75,7 @@ func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
 }
 
 func wantValidControl(t *testing.T, a datastoretest.Anomaly) {
-	if res, _ := simulate(t, a, a.Control, 1); res.Verdict != harness.Valid {
+	if res, _ := simulate(t, a, a.Control, 1); !capsizetest.IsValidExcept(res, a.Tolerates) {
 		t.Errorf("the control has the findings %q", capsizetest.Anomalies(res))
 	}
 }

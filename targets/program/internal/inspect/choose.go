@@ -210,6 +210,7 @@ func (in *inspection) noServerError(ctx context.Context) error {
 		return advice.Refuse("the project has no server to test: its services have exited, or look like monitoring tools").
 			Tryf("name the service to which clients connect with %s", remedy.Set("connect", "SERVICE"))
 	}
+	suspects = prefer(suspects, func(s *server) bool { return !s.isInternal() })
 	return notServing(ctx, suspects[0], errors.New(describeListeners(suspects[0])))
 }
 

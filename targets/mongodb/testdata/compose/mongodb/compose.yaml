@@ -1,5 +1,5 @@
 # A replica set with a login and the vendor's timeouts, which a job initiates. The other members copy the user from mongo1.
-# With WRITE_CONCERN=1, a power loss of all nodes (unplug:all) loses acknowledged writes.
+# With WRITE_CONCERN=1, an isolated primary (partition:leader) acknowledges writes that are then rolled back.
 x-member: &member
   image: mongo:8.0
   entrypoint:
