@@ -74,6 +74,31 @@ func TestHarmlessBehaviorIsValid(t *testing.T) {
 	}
 }
 
+// wantReported requires that a misbehavior causes exactly one unsimulated event, which names the call. With "", it must cause none.
+func wantReported(t *testing.T, isSupervised bool, how, call string) {
+	t.Helper()
+	o := plan{server: "store -misbehave " + how, isSupervised: isSupervised}.run(t)
+	if log := o.log(t, "n1"); !strings.Contains(log, "continued after "+how) {
+		t.Errorf("the server did not continue after %s:\n%s", how, log)
+	}
+
+	events := o.events(harness.Unsimulated)
+	switch {
+	case call == "" && len(events) > 0:
+		t.Errorf("%s has caused the unsimulated events %+v", how, events)
+	case call != "" && (len(events) != 1 || !strings.Contains(events[0].Text, call)):
+		t.Errorf("%s has caused the unsimulated events %+v, want one about %s", how, events, call)
+	}
+}
+
+func TestRemovingPagesIsReportedOnlyForAFile(t *testing.T) {
+	testtier.System(t)
+	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
+		wantReported(t, isSupervised, "remove-memory", "")
+		wantReported(t, isSupervised, "remove-file-pages", "madvise with MADV_REMOVE")
+	})
+}
+
 func TestAPanicIsAFindingWithItsStack(t *testing.T) {
 	t.Parallel()
 	misbehave(t, "panic", "").wantFinding(t, "panic: invalid argument", "main.crashOn", "misbehave.go:")

@@ -126,8 +126,7 @@ func (t *thread) answerOwn(trap uintptr, args [6]uintptr) (uintptr, syscall.Errn
 	case unix.SYS_MSYNC:
 		return 0, t.syncMapping(args)
 	case unix.SYS_MADVISE:
-		kernel.Check(trap, abi.MemoryAdvice, args[2])
-		return t.inject(trap, args[:]...)
+		return 0, t.removePages(args)
 	case unix.SYS_MINCORE:
 		return 0, t.reportResident(args)
 	case unix.SYS_SHMCTL:

@@ -405,8 +405,8 @@ var Table = [...]Row{
 		},
 	},
 	{
-		Kind: MemoryAdvice, Treatment: Reported,
-		Note:    "A power loss does not know about the hole.",
+		Kind: MemoryAdvice, Treatment: ReportedLater,
+		Note:    "Linux executes it. The event occurs when it punches a hole in a file on a disk, because a power loss does not know about the hole.",
 		Members: []Member{{"MADV_REMOVE", syscall.MADV_REMOVE}},
 	},
 	{

@@ -73,6 +73,11 @@ func (c *call) onMapping() (uintptr, syscall.Errno) {
 		}
 	case syscall.SYS_MADVISE:
 		c.check(abi.MemoryAdvice, c.args[2])
+		if c.int(2) == syscall.MADV_REMOVE {
+			for _, m := range mappingsWithin(start, end) {
+				m.file.inode.noteRemovedPages()
+			}
+		}
 	case syscall.SYS_MSYNC:
 		if c.int(2)&syscall.MS_SYNC != 0 {
 			return 0, syncMappings(mappingsWithin(start, end))

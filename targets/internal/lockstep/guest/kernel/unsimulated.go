@@ -47,6 +47,13 @@ func (c *call) checkFlags(kind abi.Kind, i int) {
 	}
 }
 
+// noteRemovedPages reports that MADV_REMOVE has punched a hole in the file, if a power loss would have to know about that.
+func (n *inode) noteRemovedPages() {
+	if n.onDisk || n.onOtherDisk {
+		ignored(syscall.SYS_MADVISE, abi.MemoryAdvice, syscall.MADV_REMOVE)
+	}
+}
+
 var reportedFrames []wire.Frame
 
 // reportOnce reports a frame with the stack of the caller, unless it has done so before.

@@ -275,6 +275,12 @@ func mappings(see observer) {
 	anonymous[0] = 1
 	see("anonymous", bytes.Clone(anonymous[:2]), unix.Mlock(anonymous), unix.Munlock(anonymous), unix.Mprotect(anonymous, unix.PROT_READ),
 		unix.Munmap(anonymous))
+
+	for label, sharing := range map[string]int{"private": unix.MAP_PRIVATE, "shared": unix.MAP_SHARED} {
+		memory := must(unix.Mmap(-1, 0, page, readWrite, sharing|unix.MAP_ANON))
+		memory[0] = 1
+		see("remove "+label+" anonymous memory", unix.Madvise(memory, unix.MADV_REMOVE), bytes.Clone(memory[:1]))
+	}
 }
 
 func devices(see observer) {

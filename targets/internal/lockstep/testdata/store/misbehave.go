@@ -29,6 +29,11 @@ func misbehave(how string) {
 		setReceiveTimeout(fd)
 		go func() { _, _ = unix.Read(fd, make([]byte, 1)) }()
 		time.AfterFunc(time.Second, func() { crashOn(os.ErrDeadlineExceeded) })
+	case "remove-memory":
+		check(unix.Madvise(mapShared(-1, unix.MAP_ANON), unix.MADV_REMOVE))
+	case "remove-file-pages":
+		fd := must(unix.Open("mapped", unix.O_CREAT|unix.O_RDWR, 0o600))
+		check(unix.Madvise(mapShared(fd, 0), unix.MADV_REMOVE))
 	case "refused":
 		go crashOn(exchange())
 	case "refused-with-fallback":
@@ -77,6 +82,10 @@ func exchange() error {
 func canCreateUnnamedFile() bool {
 	file, err := os.OpenFile(".", unix.O_TMPFILE|os.O_WRONLY, 0o600)
 	return err == nil && file.Close() == nil
+}
+
+func mapShared(fd, flags int) []byte {
+	return must(unix.Mmap(fd, 0, os.Getpagesize(), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED|flags))
 }
 
 func newSocket() int { return must(unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)) }
