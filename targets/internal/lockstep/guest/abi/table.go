@@ -322,7 +322,8 @@ var Table = [...]Row{
 	},
 	{
 		Kind: SocketOption, Treatment: ReportedLater,
-		Note:    "Its counters are 0, as on a new connection, for which gRPC reads it. The event occurs when it is read again.",
+		Note: "A listener shows the length and the limit of its backlog. A connection's counters are 0, as on a new connection, for which " +
+			"gRPC reads it. The event occurs when it is read again on that connection.",
 		Members: []Member{{"TCP_INFO", tcpLevel | syscall.TCP_INFO}},
 	},
 	{

@@ -154,17 +154,41 @@ func (s *socket) protocol() int32 {
 	return syscall.IPPROTO_UDP
 }
 
-// info answers TCP_INFO. A server that reads it repeatedly may be watching for retransmissions, which it would never see.
+// The states of a TCP socket, as Linux numbers them.
+const stateEstablished, stateListening = 1, 10
+
+// info answers TCP_INFO.
 func (s *socket) info() []byte {
-	const established, size = 1, 232
+	const size = 232 // syscall.TCPInfo has only the older fields
+
+	var info syscall.TCPInfo
+	if s.connection == listening && s.protocol() == syscall.IPPROTO_TCP {
+		info = s.listenerInfo()
+	} else {
+		info = s.connectionInfo()
+	}
+
+	padded := make([]byte, size)
+	copy(padded, wire.Bytes(&info))
+	return padded
+}
+
+// listenerInfo describes the backlog, for which Linux reuses two counters.
+func (s *socket) listenerInfo() syscall.TCPInfo {
+	// Linux queues one connection more than the limit. Any others would still be in their handshakes.
+	length := min(uint32(len(s.backlog)), s.backlogLimit+1)
+	return syscall.TCPInfo{State: stateListening, Unacked: length, Sacked: s.backlogLimit}
+}
+
+// connectionInfo has no counters. A server that reads it repeatedly may be watching for retransmissions, which it would never see.
+func (s *socket) connectionInfo() (info syscall.TCPInfo) {
 	if s.wasInfoRead {
 		ignored(syscall.SYS_GETSOCKOPT, abi.SocketOption, abi.Option(syscall.IPPROTO_TCP, syscall.TCP_INFO))
 	}
 	s.wasInfoRead = true
 
-	info := make([]byte, size)
 	if s.connection == connected {
-		info[0] = established
+		info.State = stateEstablished
 	}
 	return info
 }

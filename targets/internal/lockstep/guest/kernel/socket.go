@@ -28,9 +28,10 @@ type socket struct {
 	pendingError syscall.Errno // the next call returns it
 
 	stream
-	backlog   []*socket // the connections that a listener has not accepted yet
-	datagrams datagramQueue
-	passed    passedDescriptors
+	backlog      []*socket // the connections that a listener has not accepted yet
+	backlogLimit uint32    // only TCP_INFO shows it
+	datagrams    datagramQueue
+	passed       passedDescriptors
 }
 
 type connectionState int
@@ -128,7 +129,7 @@ func (c *call) onSocket() (uintptr, syscall.Errno) {
 	case syscall.SYS_BIND:
 		return 0, s.bind(readAddress(c.pointer(1), c.args[2]))
 	case syscall.SYS_LISTEN:
-		return 0, s.listen()
+		return 0, s.listen(uint32(c.args[1]))
 	case syscall.SYS_ACCEPT, syscall.SYS_ACCEPT4:
 		return c.accept(s)
 	case syscall.SYS_CONNECT:

@@ -82,7 +82,12 @@ func (c *call) socketPair() syscall.Errno {
 	return 0
 }
 
-func (s *socket) listen() syscall.Errno {
+// maxBacklog is net.core.somaxconn.
+const maxBacklog = 4096
+
+func (s *socket) listen(backlogLimit uint32) syscall.Errno {
+	s.backlogLimit = min(backlogLimit, maxBacklog)
+
 	switch {
 	case s.kind != syscall.SOCK_STREAM:
 		return syscall.EOPNOTSUPP

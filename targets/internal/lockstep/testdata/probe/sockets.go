@@ -102,7 +102,39 @@ func listeners(see observer) {
 	see("UDP has its own ports", must(net.ListenPacket("udp", ":7102")).Close())
 
 	listenerLifetime(see)
+	listenerBacklog(see)
 	listenersOnIPv6(see)
+}
+
+// listenerBacklog observes TCP_INFO, in which a listener has the length and the limit of its backlog.
+func listenerBacklog(see observer) {
+	const limit = 2
+	address := &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: 7115}
+	listener := must(unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0))
+	check(unix.Bind(listener, address))
+	seeBacklog := func(label string) {
+		time.Sleep(settleTime)
+		info := must(unix.GetsockoptTCPInfo(listener, unix.IPPROTO_TCP, unix.TCP_INFO))
+		see(label, info.State, info.Unacked, info.Sacked)
+	}
+	connect := func() {
+		client := must(unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0))
+		_ = unix.Connect(client, address) // it continues in the background
+	}
+
+	check(unix.Listen(listener, 1))
+	seeBacklog("empty backlog")
+	check(unix.Listen(listener, limit))
+	connect()
+	connect()
+	seeBacklog("backlog of two")
+	_, _, err := unix.Accept(listener)
+	check(err)
+	seeBacklog("backlog after accept")
+	for range 2 * limit {
+		connect()
+	}
+	seeBacklog("full backlog")
 }
 
 func listenerLifetime(see observer) {
