@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <linux/membarrier.h>
+#include <mntent.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -419,6 +420,20 @@ static int conflicts(const char *path) {
 	return status_of(child) != 0;
 }
 
+// is_mounted reports whether a table of mounts lists a directory.
+static int is_mounted(const char *table, const char *directory) {
+	FILE *file = setmntent(table, "r");
+	if (file == NULL) {
+		return -1;
+	}
+	for (struct mntent *entry; (entry = getmntent(file)) != NULL;) {
+		if (strcmp(entry->mnt_dir, directory) == 0) {
+			return 1;
+		}
+	}
+	return 0;
+}
+
 static void files(void) {
 	int first = open("locked", O_CREAT | O_RDWR, 0600);
 	int second = open("locked", O_RDWR);
@@ -446,6 +461,7 @@ static void files(void) {
 	int pid = 0;
 	fscanf(fopen("/proc/self/stat", "r"), "%d", &pid);
 	see("pid in /proc", pid == getpid());
+	see("disk in /proc/mounts", is_mounted("/proc/mounts", "/data"));
 	see("write to an installed directory", open("/usr/new", O_CREAT | O_WRONLY, 0600));
 }
 
