@@ -99,6 +99,15 @@ func TestRemovingPagesIsReportedOnlyForAFile(t *testing.T) {
 	})
 }
 
+func TestSegmentationAndBatchedReceivesAreReportedWhenTheyAreUsed(t *testing.T) {
+	testtier.System(t)
+	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
+		wantReported(t, isSupervised, "one-segment", "")
+		wantReported(t, isSupervised, "two-segments", "setsockopt with UDP_SEGMENT")
+		wantReported(t, isSupervised, "recvmmsg", "recvmmsg")
+	})
+}
+
 func TestAPanicIsAFindingWithItsStack(t *testing.T) {
 	t.Parallel()
 	misbehave(t, "panic", "").wantFinding(t, "panic: invalid argument", "main.crashOn", "misbehave.go:")

@@ -120,6 +120,7 @@ const (
 	socketLevel = syscall.SOL_SOCKET << levelShift
 	tcpLevel    = syscall.IPPROTO_TCP << levelShift
 	ipLevel     = syscall.IPPROTO_IP << levelShift
+	udpLevel    = syscall.IPPROTO_UDP << levelShift
 	ipv6Level   = syscall.IPPROTO_IPV6 << levelShift
 )
 
@@ -140,8 +141,9 @@ const (
 
 	NoReplace = 1 // RENAME_NOREPLACE
 
-	ReusePort   = 15 // SO_REUSEPORT
-	UserTimeout = 18 // TCP_USER_TIMEOUT
+	ReusePort   = 15  // SO_REUSEPORT
+	UserTimeout = 18  // TCP_USER_TIMEOUT
+	SegmentSize = 103 // UDP_SEGMENT
 
 	// The fcntl commands for locks that belong to an open file rather than to the process.
 	OFDGetLock     = 36

@@ -144,6 +144,11 @@ var supervisedOnly = []Row{
 		Members: []Member{{"mincore", unix.SYS_MINCORE}},
 	},
 	{
+		Kind: Call, Treatment: ReportedLater, Handler: Hosted,
+		Note:    "The event occurs when it is called on a socket, where it fails with ENOSYS. Netty probes it with an invalid descriptor.",
+		Members: []Member{{"recvmmsg", unix.SYS_RECVMMSG}},
+	},
+	{
 		Kind: Call, Treatment: Optional, Handler: Fail,
 		Note: "Docker blocks them by default.",
 		Members: []Member{

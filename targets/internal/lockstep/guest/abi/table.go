@@ -322,6 +322,11 @@ var Table = [...]Row{
 	},
 	{
 		Kind: SocketOption, Treatment: ReportedLater,
+		Note:    "The event occurs when the server sends a datagram that Linux would split.",
+		Members: []Member{{"UDP_SEGMENT", udpLevel | SegmentSize}},
+	},
+	{
+		Kind: SocketOption, Treatment: ReportedLater,
 		Note: "A listener shows the length and the limit of its backlog. A connection's counters are 0, as on a new connection, for which " +
 			"gRPC reads it. The event occurs when it is read again on that connection.",
 		Members: []Member{{"TCP_INFO", tcpLevel | syscall.TCP_INFO}},

@@ -38,6 +38,9 @@ func (s *socket) sendDatagram(data []byte, to address) (int, syscall.Errno) {
 		return 0, errno
 	}
 
+	if segmentSize := wire.Value[int32](s.option(syscall.IPPROTO_UDP, abi.SegmentSize)); segmentSize > 0 && len(data) > int(segmentSize) {
+		ignored(syscall.SYS_SETSOCKOPT, abi.SocketOption, abi.Option(syscall.IPPROTO_UDP, abi.SegmentSize))
+	}
 	if s.family != syscall.AF_UNIX && isBroadcast(to.ip) {
 		ignored(syscall.SYS_SETSOCKOPT, abi.SocketOption, abi.Option(syscall.SOL_SOCKET, syscall.SO_BROADCAST))
 	}

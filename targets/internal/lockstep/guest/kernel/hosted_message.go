@@ -125,6 +125,11 @@ func (c *call) sendSeveral() (sent uintptr, errno syscall.Errno) {
 	// A struct mmsghdr is a message and its length.
 	const size, lengthOffset, maxMessages = 64, 56, 1024
 
+	// Linux checks the descriptor even if there is no message.
+	if _, errno := lookUpSocket(c.int(0)); errno != 0 {
+		return 0, errno
+	}
+
 	for ; sent < min(uintptr(uint32(c.args[2])), maxMessages); sent++ {
 		message := c.args[1] + sent*size
 		one := call{trap: syscall.SYS_SENDMSG, args: [6]uintptr{c.args[0], message, c.args[3]}}
@@ -142,4 +147,12 @@ func (c *call) sendSeveral() (sent uintptr, errno syscall.Errno) {
 		}
 	}
 	return sent, 0
+}
+
+// receiveSeveral answers recvmmsg only where Linux rejects the descriptor. That is how a library probes for the call.
+func (c *call) receiveSeveral() (uintptr, syscall.Errno) {
+	if _, errno := lookUpSocket(c.int(0)); errno != 0 {
+		return 0, errno
+	}
+	return c.unsupported(0)
 }

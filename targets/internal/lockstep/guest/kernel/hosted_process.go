@@ -204,6 +204,8 @@ func (c *call) onHosted() (uintptr, syscall.Errno) {
 		return c.makeNode()
 	case unix.SYS_SENDMMSG:
 		return c.sendSeveral()
+	case unix.SYS_RECVMMSG:
+		return c.receiveSeveral()
 	case unix.SYS_UTIME, unix.SYS_UTIMES:
 		return 0, c.setOldTimes()
 

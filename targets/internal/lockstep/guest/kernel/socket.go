@@ -114,15 +114,23 @@ func (c *call) socket() (uintptr, syscall.Errno) {
 	return open(newSocket(family, kind), c.int(1)), 0
 }
 
-// onSocket answers the calls that need a descriptor of a socket.
-func (c *call) onSocket() (uintptr, syscall.Errno) {
-	d := lookUp(c.int(0))
+func lookUpSocket(fd int) (*socket, syscall.Errno) {
+	d := lookUp(fd)
 	if d == nil {
-		return 0, syscall.EBADF
+		return nil, syscall.EBADF
 	}
 	s, isSocket := d.object.(*socket)
 	if !isSocket || s.family == pipeFamily {
-		return 0, syscall.ENOTSOCK
+		return nil, syscall.ENOTSOCK
+	}
+	return s, 0
+}
+
+// onSocket answers the calls that need a descriptor of a socket.
+func (c *call) onSocket() (uintptr, syscall.Errno) {
+	s, errno := lookUpSocket(c.int(0))
+	if errno != 0 {
+		return 0, errno
 	}
 
 	switch c.trap {

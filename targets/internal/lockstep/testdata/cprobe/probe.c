@@ -10,6 +10,7 @@
 #include <mntent.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <netinet/udp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -545,6 +546,13 @@ static void proxy_calls(void) {
 	see("SIGIO for a hang-up", handled);
 }
 
+// feature_probes observes the calls with which Netty finds out what the kernel supports.
+static void feature_probes(void) {
+	see("sendmmsg without a descriptor", sendmmsg(-1, NULL, 0, 0));
+	see("recvmmsg without a descriptor", recvmmsg(-1, NULL, 0, 0, NULL));
+	see("UDP_SEGMENT", setsockopt(socket(AF_INET, SOCK_DGRAM, 0), SOL_UDP, UDP_SEGMENT, &(int){512}, sizeof(int)));
+}
+
 // noise prints what differs between two real executions.
 static void noise(void) {
 	unsigned long long hardware = 0, seeded, random;
@@ -612,6 +620,7 @@ int main(int count, char **arguments) {
 		files();
 		named_pipes();
 		proxy_calls();
+		feature_probes();
 		memory();
 		puts("probe finished");
 	} else if (strcmp(arguments[1], "noise") == 0) {

@@ -34,6 +34,13 @@ func misbehave(how string) {
 	case "remove-file-pages":
 		fd := must(unix.Open("mapped", unix.O_CREAT|unix.O_RDWR, 0o600))
 		check(unix.Madvise(mapShared(fd, 0), unix.MADV_REMOVE))
+	case "one-segment":
+		sendInSegments(segmentSize)
+	case "two-segments":
+		sendInSegments(segmentSize + 1)
+	case "recvmmsg":
+		_, _, errno := unix.Syscall6(unix.SYS_RECVMMSG, uintptr(newSocket()), 0, 0, 0, 0, 0)
+		log.Print("recvmmsg: ", errno)
 	case "refused":
 		go crashOn(exchange())
 	case "refused-with-fallback":
@@ -92,6 +99,14 @@ func newSocket() int { return must(unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
 
 func setReceiveTimeout(fd int) {
 	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_RCVTIMEO, &unix.Timeval{Usec: 1000}))
+}
+
+const segmentSize = 512
+
+func sendInSegments(size int) {
+	fd := newSocket()
+	check(unix.SetsockoptInt(fd, unix.SOL_UDP, unix.UDP_SEGMENT, segmentSize))
+	check(unix.Sendto(fd, make([]byte, size), 0, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: 7000}))
 }
 
 const spinTime = 20 * time.Millisecond
