@@ -126,6 +126,22 @@ func TestAnEventLoopThatWakesItselfGivesWay(t *testing.T) {
 	}
 }
 
+func TestALongBusyWaitEndsDeterministically(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	for _, how := range []string{"spin-with-mutexes", "spin-with-exceptions"} {
+		t.Run(how, func(t *testing.T) {
+			t.Parallel()
+			o := plan{
+				server: "store -name {name}", isSupervised: true, before: executableOf(t, "cprobe") + " " + how,
+				flags: "--nodes 3 --time-limit 1s",
+			}.runTwice(t)
+			o.wantVerdict(t, harness.Valid)
+			wantOutput(t, o.log(t, "n1"), "the spin has ended")
+		})
+	}
+}
+
 func TestARepeatThatDiffersNamesTheCall(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()

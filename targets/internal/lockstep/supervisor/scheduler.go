@@ -111,6 +111,16 @@ func (t *thread) mayYield(trap uintptr) {
 	}
 }
 
+// mayWaitAtThrow is the scheduling point before an exception. A thread may retry an operation that throws until another thread stops it,
+// as mongod does during its shutdown. Such a loop is too long to single-step, and its counters keep its state from repeating.
+func (t *thread) mayWaitAtThrow() {
+	const throwsPerWait = 32 // on average
+
+	if kernel.Random(throwsPerWait) == 0 {
+		t.letTimePass()
+	}
+}
+
 // letTimePass is called when a thread waits by polling. Each call in a row delays it for longer, as a busy machine might, because
 // polling at full speed would take far too many stops.
 func (t *thread) letTimePass() {

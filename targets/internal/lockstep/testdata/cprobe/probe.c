@@ -38,6 +38,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include <unwind.h>
 #include <x86intrin.h>
 
 enum { MILLISECOND = 1000, SETTLE = 50 * MILLISECOND }; // in microseconds
@@ -596,6 +597,47 @@ static void wakeful(void) {
 	printf("%d rounds\n", rounds);
 }
 
+static pthread_mutex_t other_mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void *set_flag_after_mutexes(void *unused) {
+	usleep(SETTLE);
+	pthread_mutex_lock(&mutex);
+	pthread_mutex_unlock(&mutex);
+	pthread_mutex_lock(&other_mutex);
+	pthread_mutex_unlock(&other_mutex);
+	flag = 1;
+	return unused;
+}
+
+// spin_with_mutexes waits in a loop of about 300 instructions. It always holds one of the two mutexes that the awaited thread needs, so
+// that thread starves if the loop is always preempted at the same instruction.
+static void spin_with_mutexes(void) {
+	pthread_t setter = start(set_flag_after_mutexes, NULL);
+	pthread_mutex_lock(&mutex);
+	while (!flag) {
+		pthread_mutex_lock(&other_mutex);
+		pthread_mutex_unlock(&mutex);
+		asm volatile(".rept 100; nop; .endr");
+		pthread_mutex_lock(&mutex);
+		pthread_mutex_unlock(&other_mutex);
+		asm volatile(".rept 100; nop; .endr");
+	}
+	pthread_mutex_unlock(&mutex);
+	pthread_join(setter, NULL);
+	printf("the spin has ended at %llu\n", __rdtsc());
+}
+
+// spin_with_exceptions waits for a thread in a loop that throws and counts. Nothing catches the exception, so the unwinder returns.
+static void spin_with_exceptions(void) {
+	pthread_t setter = start(set_flag_later, NULL);
+	while (!flag) {
+		_Unwind_RaiseException(&(struct _Unwind_Exception){0});
+		total++;
+	}
+	pthread_join(setter, NULL);
+	printf("the spin has ended after %ld exceptions\n", total);
+}
+
 static void memory(void) {
 	unsigned char resident = 0;
 	char *page = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
@@ -630,6 +672,10 @@ int main(int count, char **arguments) {
 		printf("%lu\n", generated_random() | 3UL << 62);
 	} else if (strcmp(arguments[1], "wakeful") == 0) {
 		wakeful();
+	} else if (strcmp(arguments[1], "spin-with-mutexes") == 0) {
+		spin_with_mutexes();
+	} else if (strcmp(arguments[1], "spin-with-exceptions") == 0) {
+		spin_with_exceptions();
 	} else if (strcmp(arguments[1], "semaphore") == 0) {
 		return semget(IPC_PRIVATE, 1, 0600) == -1;
 	} else {
