@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -176,13 +175,29 @@ func blockers(dump string) (description string, onMutex bool) {
 		}
 		shown++
 		onMutex = onMutex || strings.HasPrefix(match[1], "sync.Mutex") || strings.HasPrefix(match[1], "sync.RWMutex")
-		fmt.Fprintf(&text, "\n  %s:", match[1])
-		frames := slices.DeleteFunc(frame.FindAllStringSubmatch(goroutine, -1), func(f []string) bool {
-			return strings.HasPrefix(f[1], "runtime.") || strings.HasPrefix(f[1], "internal/") || strings.HasPrefix(f[1], "sync.")
-		})
-		for _, f := range frames[:min(len(frames), shownFrames)] {
-			fmt.Fprintf(&text, "\n    %s at %s", f[1], f[2])
-		}
+		fmt.Fprintf(&text, "\n  %s:%s", match[1], formatFrames(programFrames(goroutine), shownFrames))
 	}
 	return text.String(), onMutex
+}
+
+type stackFrame struct{ function, position string }
+
+// programFrames returns the stack of a goroutine, without the frames of the runtime and its locks.
+func programFrames(goroutine string) (frames []stackFrame) {
+	for _, match := range frame.FindAllStringSubmatch(goroutine, -1) {
+		function := match[1]
+		if !strings.HasPrefix(function, "runtime.") && !strings.HasPrefix(function, "internal/") && !strings.HasPrefix(function, "sync.") {
+			frames = append(frames, stackFrame{function: function, position: match[2]})
+		}
+	}
+	return frames
+}
+
+// formatFrames returns a line for each of the innermost frames.
+func formatFrames(frames []stackFrame, limit int) string {
+	var text strings.Builder
+	for _, f := range frames[:min(len(frames), limit)] {
+		fmt.Fprintf(&text, "\n    %s at %s", f.function, f.position)
+	}
+	return text.String()
 }

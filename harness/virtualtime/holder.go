@@ -1,6 +1,7 @@
 package virtualtime
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,6 +17,10 @@ var locking = regexp.MustCompile(`^\s*(defer )?([^\s(]+)\.(Lock|RLock|Unlock|RUn
 
 // diagnose returns why virtual time stands still, from what a Go program prints when it is asked for its goroutines.
 func diagnose(stuck error, dump string) error {
+	if frames := spinningFrames(dump); errors.Is(stuck, errBusy) && len(frames) > 0 {
+		return spinError(frames)
+	}
+
 	waiting, onMutex := blockers(dump)
 	if !onMutex {
 		return fmt.Errorf("%w%s", stuck, waiting)
