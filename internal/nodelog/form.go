@@ -17,7 +17,7 @@ type form struct {
 }
 
 // headerWords has a part of every header, so that most lines need no regular expression.
-var headerWords = [...]string{"panic", "fatal error: ", "SIG", "ssertion", "SSERTION", "DATA RACE", "Sanitizer: "}
+var headerWords = [...]string{"panic", "fatal error: ", "SIG", "ssertion", "SSERTION", "DATA RACE", "Sanitizer: ", `"s":"F"`}
 
 func mayBeHeader(line string) bool {
 	return slices.ContainsFunc(headerWords[:], func(word string) bool { return strings.Contains(line, word) })
@@ -63,6 +63,9 @@ var forms = sync.OnceValue(func() []form {
 	add(Assertion, `(Assertion failed: ).*( \().*(: \d+\))`, "")
 	add(Assertion, `(Assertion failed: \().*(, file ).*(, line \d+)`, "")
 	add(Assertion, `(=== ASSERTION FAILED ===)`, `==> \S+:\d+ '`)
+
+	// MongoDB exits after any fatal line. It also calls a damaged file a failed assertion, so that does not show that its code is wrong.
+	add(Panic, `^(\{"t":).*("s":"F",)`, "")
 
 	// Java, Node.js and Python.
 	add(Assertion, `(java\.lang\.AssertionError).*(\\n\\tat )`, "")

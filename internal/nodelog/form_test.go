@@ -22,6 +22,8 @@ var reports = map[string]Kind{
 	"thread 'main' (7) panicked at src/main.rs:2:5:\nboom\n":                                      Panic,
 	"thread 'main' panicked at 'boom', src/main.rs:2:5\n":                                         Panic,
 
+	`{"t":{"$date":"2025-01-01"},"s":"F",  "c":"ASSERT","msg":"Fatal assertion","attr":{"msgid":50853}}` + "\n": Panic,
+
 	"panic: assertion failed: the page is free" + stack:                                                       Assertion,
 	"assertion failed: no gaps\ndetails: {}\ngoroutine 7 [running]:\nmain.apply()\n\tkv/apply.go:40\n":        Assertion,
 	"thread 'main' panicked at src/main.rs:2:5:\nassertion `left == right` failed\n":                          Assertion,

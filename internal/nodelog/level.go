@@ -57,9 +57,11 @@ func CutLevel(line string) (level Level, rest string) {
 	return NoLevel, line
 }
 
-// levelField captures the level of a line of JSON, even a shortened one, of glog, of Redis, and of a line such as "fatal: no peers".
+// levelField captures the level of a line of JSON, even a shortened one, of glog, of Redis, of MongoDB, and of a line such as
+// "fatal: no peers".
 var levelField = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^\{.*?"(?:level|severity)": ?"(\w+)"|^([IWEF])\d{4} |^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ ([*#]) |^((?i:fatal))\b`)
+	return regexp.MustCompile(`^\{.*?"(?:level|severity)": ?"(\w+)"|^([IWEF])\d{4} |^\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ ([*#]) |^((?i:fatal))\b` +
+		`|^\{"t":\{[^}]*\},"s":"([IWEF])"`)
 })
 
 // LevelOf returns the level of a line in any of the known formats.

@@ -22,9 +22,6 @@ const (
 	rollbacksPage = manual + "core/replica-set-rollbacks/"
 )
 
-// mongod reads TCP_INFO for the length of its backlog, and its allocator releases memory with MADV_REMOVE.
-var harmless = []string{"TCP_INFO", "MADV_REMOVE"}
-
 func family() *product.Family {
 	return &product.Family{
 		Title: "MongoDB's protocol",
@@ -38,7 +35,6 @@ func family() *product.Family {
 			Failover:    usualElectionTimeout + usualCatchUp,
 			Recommended: harness.Recommendation{Workload: defaultWorkload, Rate: 50, OpTimeout: 2 * time.Second},
 		},
-		Harmless:    harmless,
 		Login:       login,
 		Examine:     examine,
 		IsRejection: isRejection,

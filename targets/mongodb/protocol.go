@@ -24,7 +24,7 @@ func Protocol() nodes.Protocol {
 	return nodes.Protocol{Name: "mongodb", Port: port, Client: (*Client)(nil), Family: family(), Spec: func(a nodes.Access) nodes.Spec {
 		e := endpoint{access: a}
 		return nodes.Spec{
-			Routed: a.Port, LeaderOptional: true, Harmless: harmless, CurrentUnderLoad: true,
+			Routed: a.Port, LeaderOptional: true, CurrentUnderLoad: true,
 			Form: e.form, Ready: e.ready, Leader: e.leader, Current: e.current, Rejoined: e.replicated,
 			Dial: e.dial, Version: e.version, Clock: e.clock,
 			Admin: []nodes.AdminCommand{

@@ -74,6 +74,17 @@ func (c *cache) get(key cacheKey, result any) bool {
 	return n == len(encoded) && gob.NewDecoder(bytes.NewReader(encoded)).Decode(result) == nil
 }
 
+// remember is get, but adds a missing entry after compute has set the result. The other supervisors wait meanwhile, because the nodes of
+// a cluster start together and need the same entries.
+func (c *cache) remember(key cacheKey, result any, compute func()) {
+	unlock := c.lock()
+	defer unlock()
+	if _, exists := c.entries[key]; !exists || !c.get(key, result) {
+		compute()
+		c.put(key, result)
+	}
+}
+
 // put adds an entry for get.
 func (c *cache) put(key cacheKey, value any) {
 	var encoded bytes.Buffer
