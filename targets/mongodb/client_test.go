@@ -42,7 +42,7 @@ func TestAWriteFailsDefinitelyOnlyIfNoServerCanHaveAppliedIt(t *testing.T) {
 			if err == nil || errors.Is(err, harness.ErrNotApplied) != c.isDefinite {
 				t.Fatalf("%s: got %v; want an error for which definite is %t", name, err, c.isDefinite)
 			}
-			if text := err.Error(); strings.Contains(text, "topology") || connectionNumber.MatchString(text) {
+			if text := err.Error(); strings.Contains(text, "topology") || connectionDetails.MatchString(text) {
 				t.Errorf("%s: the error has the driver's internals: %v", name, err)
 			}
 		})

@@ -68,8 +68,9 @@ func (e driverError) As(target any) bool {
 	return wantsResponse && errors.As(e.cause, target)
 }
 
-// connectionNumber would keep equal errors from being counted together.
-var connectionNumber = regexp.MustCompile(`\[-\d+\]`)
+// connectionDetails matches the number of a connection, and the ports that follow a timeout. They would keep equal errors from being
+// counted together.
+var connectionDetails = regexp.MustCompile(`\[-\d+\]|: client timed out .*`)
 
 // indeterminate returns a [driverError], or nil for nil.
 func indeterminate(err error) error {
@@ -81,7 +82,7 @@ func indeterminate(err error) error {
 		text = describeSelection(selection)
 	}
 	text = strings.ReplaceAll(text, harness.ErrNotApplied.Error()+": ", "")
-	return driverError{text: connectionNumber.ReplaceAllString(text, ""), cause: err}
+	return driverError{text: connectionDetails.ReplaceAllString(text, ""), cause: err}
 }
 
 // describeSelection replaces the driver's dump of its topology.

@@ -34,7 +34,7 @@ func (s setting) form(ctx context.Context, c *nodes.Cluster, e endpoint) error {
 		return ignore(err, alreadyInitialized)
 	}
 
-	for _, step := range []func(context.Context, *nodes.Node) error{initiate, e.lead} {
+	for _, step := range []func(context.Context, *nodes.Node) error{initiate, e.checkSettings, e.lead} {
 		if err := first.Until(ctx, step); err != nil {
 			return err
 		}
@@ -43,6 +43,20 @@ func (s setting) form(ctx context.Context, c *nodes.Cluster, e endpoint) error {
 		return err
 	}
 	return first.Until(ctx, e.lead) // a busy host may have caused an election meanwhile
+}
+
+// checkSettings refuses an option that the server has dropped, as it does with an unknown key below "settings".
+func (e endpoint) checkSettings(ctx context.Context, n *nodes.Node) error {
+	var response struct{ Config bson.Raw }
+	if err := e.command(ctx, n, plain("replSetGetConfig"), &response); err != nil {
+		return err
+	}
+	for _, name := range n.Member().Options.Names() {
+		if strings.HasPrefix(name, settingsPrefix) && response.Config.Lookup(strings.Split(name, ".")...).IsZero() {
+			return advice.Refuse("MongoDB does not know the option %s", name).Try("correct it; " + manual + "reference/replica-configuration/ has the keys")
+		}
+	}
+	return nil
 }
 
 // lead returns nil if a node is the primary, and otherwise makes it stand for election.

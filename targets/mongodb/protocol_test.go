@@ -1,12 +1,15 @@
 package mongodb
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -57,6 +60,19 @@ func TestALoginIsNotSentToAServerWithoutUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantCounter(t, containerstest.Dial[*Client](t, cluster.Nodes()[0]))
+}
+
+func TestAMisspelledSettingIsRefused(t *testing.T) {
+	target := Targets()[0].(containers.Target)
+	containerstest.Need(testtier.System(t), target)
+	target.Spec.Options = harness.Options{"settings.electionTimeoutMilis": "1"}
+	cluster, err := target.Start(containerstest.Within(t, 2*time.Minute), harness.Env{Nodes: 1, Run: "test"})
+	if err == nil {
+		_ = cluster.Stop(t.Context())
+	}
+	if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), "electionTimeoutMilis") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func wantCounter(t *testing.T, c *Client) {

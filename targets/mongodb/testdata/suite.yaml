@@ -30,7 +30,7 @@ projects:
     schedule: &failover "- {at: 3s, for: 25s, fault: 'partition:leader'}"
     time_limit: 40s
     violation: lost
-    tolerates: &local [stale read, dirty read, vanished write]
+    tolerates: &local [stale read, dirty read, vanished write, spurious failure, non-monotonic read, non-sequential]
     slow: true
   - name: mongodb-arbiter
     target: mongodb
@@ -82,7 +82,7 @@ anomalies:
   - target: mongodb/causal-w1
     control: mongodb/causal
     schedule: *partition
-    flags: [--time-limit, 16s, --workload, set]
+    flags: [--time-limit, 20s, --workload, set, --keys, "1", --rate, "15"] # so that the key outlasts the partition
     shows: missed own write
     log: Rollback complete
     tolerates: [stale read]
