@@ -98,3 +98,17 @@ func TestTheStandardFaultsVisitEveryServiceOfAnApplication(t *testing.T) {
 		}
 	}
 }
+
+func TestThePartitionOfAShardsPrimaryOutlastsItsFailover(t *testing.T) {
+	shard := harness.Role{Name: "shard", Nodes: []string{"shard1", "shard2", "shard3"}, HasLeader: true}
+	standard := standardFor(harness.About{Roles: harness.Roles{{Name: "router", Nodes: []string{"router"}, ServesClients: true}, shard}}, 0)
+	var longest time.Duration
+	for _, s := range standard.Plan(nil, standard.TimeLimit()) {
+		if strings.HasPrefix(s.Fault.Name(), "partition:shard.") {
+			longest = max(longest, s.For)
+		}
+	}
+	if longest <= 10*time.Second {
+		t.Errorf("the partition lasts %s, but a failover takes 10s", longest)
+	}
+}

@@ -199,3 +199,25 @@ func TestAPortForPeersIsPassedOver(t *testing.T) {
 		t.Errorf("clients connect to port %d, and those of the user to %d", s.port, likeliestPort(s))
 	}
 }
+
+func TestClientsReachShardsOnlyThroughTheirRouter(t *testing.T) {
+	sharded := func() *inspection {
+		in := observed(t, plans.Plan{}, "shard1 redis, shard2 redis, router redis")
+		for _, s := range in.servers[:2] {
+			s.facts.IsBackend = true
+		}
+		return in
+	}
+	in := sharded()
+	expectChoice(t, in, "[router] [shard1 shard2 router]")
+
+	var found plans.Plan
+	in.choicesOf(choice{connect: in.servers[2:], members: in.servers}).addTo(&found)
+	if want := []string{"shard1:1000", "shard2:1000", "router"}; !slices.Equal(found.Members, want) {
+		t.Errorf("the members are %q, want %q", found.Members, want)
+	}
+
+	in = sharded()
+	in.servers[2].seen.Ports = nil
+	expectChoice(t, in, "router does not serve")
+}
