@@ -24,9 +24,9 @@ func (e endpoint) form(ctx context.Context, c *nodes.Cluster) error {
 			_, err := e.identify(ctx, n)
 			return err
 		})
-		if errors.Is(err, errNotInitiated) {
-			return advice.Error{Err: err}.Tryf("let a job or a health check of the project run rs.initiate, or add %s",
-				remedy.Set("formed", "mongosh --eval 'rs.initiate(...)'"))
+		if errors.Is(err, errNotInitiated) { // the server's log would only repeat that it has no primary
+			return advice.Error{Err: fmt.Errorf("%s did not become ready in time: %w", n.Name(), errNotInitiated)}.
+				Tryf("let a job or a health check of the project run rs.initiate, or give your command for that with %s", remedy.Set("formed"))
 		}
 		if err != nil {
 			return err
