@@ -47,9 +47,10 @@ func usualReplicaSet() (config replicaSetConfig) {
 	return config
 }
 
+// defaults needs a server with data.
 func (d driver) defaults(ctx context.Context, server state) (defaults, error) {
 	found := defaults{server: server, replicaSet: usualReplicaSet()}
-	if server.isStandalone() || server.IsArbiter {
+	if server.isStandalone() {
 		return found, nil
 	}
 

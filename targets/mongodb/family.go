@@ -96,8 +96,9 @@ func (d driver) facts(ctx context.Context, now state, config configuration, isFo
 	}
 	config = response.Parsed
 
-	facts = product.Facts{Name: productName, IsBackend: config.Sharding.Role != "" && !now.isRouter(), IsPartial: !isFormed}
+	facts = product.Facts{Name: productName, IsWitness: now.IsArbiter, IsPartial: !isFormed}
 	if !now.isRouter() {
+		facts.IsBackend = config.Sharding.Role != ""
 		facts.Data = []string{config.dataDirectory()}
 	}
 	if now.Primary != now.Address {
@@ -108,7 +109,7 @@ func (d driver) facts(ctx context.Context, now state, config configuration, isFo
 	}
 
 	found := defaults{server: now, replicaSet: usualReplicaSet()}
-	if !facts.IsBackend {
+	if !facts.IsBackend && !facts.IsWitness {
 		found, err = d.defaults(ctx, now)
 	}
 	facts.Promises = found.promises()

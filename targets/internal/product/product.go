@@ -173,6 +173,8 @@ type Facts struct {
 	IsMonitor bool
 	// IsBackend is set for a server that clients must reach through other servers of its datastore, as a shard behind a mongos.
 	IsBackend bool
+	// IsWitness is set for a member that only votes, and so does not know the settings of its cluster. Its Promises and Failover are ignored.
+	IsWitness bool
 	// Promises replace those of the family. They may depend on the product and its topology, but not on settings that weaken them.
 	Promises []harness.Guarantee
 	// Failover is how long the cluster needs to serve again after it has lost its leader, with the timeouts that it really has.

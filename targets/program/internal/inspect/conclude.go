@@ -64,7 +64,7 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 
 // factsOf returns what the servers with clients are. The result is the zero value if they are not a known datastore.
 func factsOf(c choice) (facts product.Facts) {
-	first := c.connect[0]
+	first := prefer(c.connect, func(s *server) bool { return !s.isWitness() })[0]
 	if first.facts == nil || first.datastore.Name != c.protocol {
 		return facts
 	}
@@ -85,7 +85,7 @@ const quickFailover = 2 * time.Second
 // to be slow.
 func (in *inspection) failoverOf(c choice) (longest time.Duration) {
 	for _, s := range c.members {
-		if s.facts != nil && (!c.isApplication || in.canFailOver(s, c.members)) {
+		if s.facts != nil && !s.isWitness() && (!c.isApplication || in.canFailOver(s, c.members)) {
 			longest = max(longest, cmp.Or(s.facts.Failover, s.datastore.Family.About.Failover))
 		}
 	}

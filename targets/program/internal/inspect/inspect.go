@@ -84,6 +84,7 @@ func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 	if err := in.watch(ctx); err != nil {
 		return plans.Inspection{}, err
 	}
+	in.refreshFacts(ctx)
 	c, err := in.choose(ctx)
 	if err != nil {
 		return plans.Inspection{}, err

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/project"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -220,4 +221,20 @@ func TestClientsReachShardsOnlyThroughTheirRouter(t *testing.T) {
 	in = sharded()
 	in.servers[2].seen.Ports = nil
 	expectChoice(t, in, "router does not serve")
+}
+
+func TestThePromisesAreThoseOfTheFinishedClustersDataMembers(t *testing.T) {
+	in := observed(t, plans.Plan{}, "arbiter redis, db redis")
+	final := product.Facts{Promises: []harness.Guarantee{harness.Nothing}, Failover: 5 * time.Second}
+	for i, facts := range []product.Facts{{IsWitness: true, Failover: time.Minute}, final} {
+		in.servers[i].datastore.Family = &product.Family{
+			Examine: func(context.Context, product.Server) (product.Facts, error) { return facts, nil },
+		}
+	}
+
+	in.refreshFacts(t.Context())
+	c := choice{connect: in.servers, members: in.servers, protocol: "redis"}
+	if got := factsOf(c).Promises; !slices.Equal(got, final.Promises) || in.failoverOf(c) != final.Failover {
+		t.Errorf("got %v with a failover of %s, want %+v", got, in.failoverOf(c), final)
+	}
 }

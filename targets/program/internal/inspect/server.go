@@ -50,6 +50,8 @@ func (s *server) isMonitor() bool { return s.facts != nil && s.facts.IsMonitor }
 
 func (s *server) isBackend() bool { return s.facts != nil && s.facts.IsBackend }
 
+func (s *server) isWitness() bool { return s.facts != nil && s.facts.IsWitness }
+
 // isInternal reports whether a server belongs to a datastore, but is not where its clients connect.
 func (s *server) isInternal() bool { return s.isMonitor() || s.isBackend() }
 
@@ -197,6 +199,17 @@ func (in *inspection) examine(ctx context.Context, s *server) {
 			s.failure = err
 		}
 	}
+}
+
+// refreshFacts asks each datastore once more, because what it said first may have been about a cluster that others had not joined yet.
+func (in *inspection) refreshFacts(ctx context.Context) {
+	known := in.where(func(s *server) bool { return s.facts != nil && !s.seen.HasExited })
+	_ = harness.AtOnce(len(known), func(i int) error {
+		if facts, err := in.examineAs(ctx, known[i], known[i].login); err == nil && !facts.IsPartial {
+			known[i].facts = &facts
+		}
+		return nil
+	})
 }
 
 // passOverPort undoes identify, so that the server is awaited until another of its ports speaks the protocol.
