@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -13,6 +14,10 @@ import (
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
+
+// inlinedSource matches the styles and the scripts of a page, which are copies of source files. The page's security policy has their
+// hashes, so a change to them still shows.
+var inlinedSource = regexp.MustCompile(`(?s)(<style>|<script type="module">).*?(</style>|</script>)`)
 
 // TestGolden compares every format for every verdict with a reviewed file in testdata.
 func TestGolden(t *testing.T) {
@@ -34,7 +39,7 @@ func TestGolden(t *testing.T) {
 				if err := render(&again, in); err != nil || again.String() != got.String() {
 					t.Fatalf("the second rendering of the same input differs (error %v)", err)
 				}
-				compareGolden(t, filepath.Join("testdata", name+"."+form), got.Bytes())
+				compareGolden(t, filepath.Join("testdata", name+"."+form), inlinedSource.ReplaceAll(got.Bytes(), []byte("$1…$2")))
 			})
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 )
@@ -30,7 +29,7 @@ func family() *product.Family {
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable, harness.DefiniteErrors},
 			Source:      defaultsPage + " " + rollbacksPage,
-			Documented:  map[string]string{linearizable.StaleRead: isolationPage, linearizable.DirtyRead: isolationPage},
+			Documented:  map[string]string{harness.StaleRead: isolationPage, "dirty read": isolationPage},
 			Routed:      true,
 			Failover:    usualElectionTimeout + usualCatchUp,
 			Recommended: harness.Recommendation{Workload: defaultWorkload, Rate: 50, OpTimeout: 2 * time.Second},

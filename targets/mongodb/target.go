@@ -7,7 +7,6 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
-	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -31,7 +30,7 @@ func Targets() []harness.Target {
 	nothing := []harness.Guarantee{harness.Nothing}
 	strongest := []harness.Guarantee{harness.Linearizable, harness.SnapshotIsolation}
 	safest := []string{"mongodb/linearizable"}
-	rollback := map[string]string{linearizable.LostWrite: rollbacksPage, linearizable.StaleRead: isolationPage, linearizable.DirtyRead: isolationPage}
+	rollback := map[string]string{harness.LostWrite: rollbacksPage, harness.StaleRead: isolationPage, "dirty read": isolationPage}
 
 	all := []setting{{
 		name: "mongodb",
@@ -56,7 +55,7 @@ func Targets() []harness.Target {
 		about: harness.About{
 			Summary:  "causal sessions that read from any member",
 			Promises: []harness.Guarantee{harness.Causal, harness.ReadYourWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors},
-			Source:   causalPage, Documented: map[string]string{linearizable.StaleRead: manual + "core/read-preference/"},
+			Source:   causalPage, Documented: map[string]string{harness.StaleRead: manual + "core/read-preference/"},
 		},
 	}, {
 		name: "mongodb/causal-w1", style: style{write: writeconcern.W1(), isCausal: true},
