@@ -15,8 +15,8 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// inlinedSource matches the styles and the scripts of a page, which are copies of source files. The page's security policy has their
-// hashes, so a change to them still shows.
+// inlinedSource matches the styles and the scripts of a page, which are copies of source files. The page's security policy has the hashes
+// of the scripts, so a change to a script still shows.
 var inlinedSource = regexp.MustCompile(`(?s)(<style>|<script type="module">).*?(</style>|</script>)`)
 
 // TestGolden compares every format for every verdict with a reviewed file in testdata.
