@@ -40,8 +40,8 @@ func All() []harness.Workload {
 			all = append(all, d.workload())
 		}
 	}
-	return append(all, Watch(), LogTransactions(), ConsumerGroup(), RenewedLease(), RegisterOnce(), ListAppend(), RWRegister(), Bank(), LongFork(),
-		GSet(), GCounter(), Broadcast(), UniqueIDs(), Requests())
+	return append(all, Watch(), LogTransactions(), ConsumerGroup(), RenewedLease(), RegisterOnce(), RegisterDeletes(),
+		ListAppend(), RWRegister(), Bank(), LongFork(), GSet(), GCounter(), Broadcast(), UniqueIDs(), Requests())
 }
 
 // Models returns what a history can be checked against, in the order in which it is guessed: the first that accepts the

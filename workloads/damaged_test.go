@@ -246,6 +246,8 @@ func isPossible(w harness.Workload, p history.Pair, v variant) bool {
 	switch {
 	case p.F == "generate":
 		return v.value != nil // an ID can be anything
+	case p.F == "delete" && w.Datatype == "register":
+		return true // its client returns nothing, but in an imported history, it may return the old value or a revision
 	case v.kind == neverWritten:
 		number, _ := v.was.(int64)
 		return number >= firstPosition && p.F != "read" || v.was == false && p.F != "contains" // a position or a token

@@ -3,6 +3,7 @@
 //
 //   - [Register]: read, write and compare-and-set single values.
 //   - [RegisterOnce]: like Register, but each register is written once, which exposes every lost write.
+//   - [RegisterDeletes]: registers are written once and deleted later, which exposes deleted values that return.
 //   - [Append]: append to lists and read them.
 //   - [Set]: add elements to sets and read whole sets, especially after the last heal.
 //   - [MemberSet]: add, remove and look up individual set elements.

@@ -23,7 +23,7 @@ type store struct {
 }
 
 var (
-	_ workloads.RegisterClient  = (*store)(nil)
+	_ workloads.DeleteClient    = (*store)(nil)
 	_ workloads.ListClient      = (*store)(nil)
 	_ workloads.SetClient       = (*store)(nil)
 	_ workloads.MemberSetClient = (*store)(nil)
@@ -72,6 +72,14 @@ func (s *store) CompareAndSet(_ context.Context, key string, old, next int64) (i
 	}
 	s.values[key] = next
 	return revision, nil
+}
+
+func (s *store) Delete(_ context.Context, key string) (int64, error) {
+	revision, err := s.step()
+	if err == nil {
+		delete(s.values, key)
+	}
+	return revision, err
 }
 
 func (s *store) Append(_ context.Context, key string, element int64) (int64, error) {

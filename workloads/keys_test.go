@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheTestOfRecoveryOverwritesNothing(t *testing.T) {
-	for _, w := range []harness.Workload{workloads.Register(), workloads.RegisterOnce(), workloads.MemberSet()} {
+	for _, w := range []harness.Workload{workloads.Register(), workloads.RegisterOnce(), workloads.RegisterDeletes(), workloads.MemberSet()} {
 		isOver := false
 		calls, final := w.New(harness.Load{Nodes: []string{"n1"}, Workers: 1, IsOver: func() bool { return isOver }})
 		ask := harness.Ask{Rand: rand.New(rand.NewPCG(1, 1))}

@@ -33,10 +33,10 @@ func each(t *testing.T, test func(*testing.T, harness.Workload)) {
 }
 
 // eachKeyed runs a test on every workload that uses one key after the other: a bank has the same accounts for ever, and
-// register-once soon leaves some keys and keeps others.
+// the registers that are written once last for only a few calls.
 func eachKeyed(t *testing.T, test func(*testing.T, harness.Workload)) {
 	each(t, func(t *testing.T, w harness.Workload) {
-		if w.Name != "bank" && w.Name != "register-once" && !slices.Contains(unkeyed, w.Name) {
+		if !slices.Contains([]string{"bank", "register-once", "register-deletes"}, w.Name) && !slices.Contains(unkeyed, w.Name) {
 			test(t, w)
 		}
 	})
@@ -182,6 +182,8 @@ func TestShares(t *testing.T) {
 
 		"member-set":    {"add": 0.25, "remove": 0.25, "contains": 0.5},
 		"register-once": {"read": 0.5, "write": 0.17, "cas": 0.33},
+
+		"register-deletes": {"read": 0.65, "write": 0.2, "delete": 0.15},
 	} {
 		w, err := workloads.ByName(name)
 		if err != nil {
@@ -588,7 +590,7 @@ func TestAMismatchIsDefinite(t *testing.T) {
 
 func TestACallOfAnotherKindIsNotSent(t *testing.T) {
 	each(t, func(t *testing.T, w harness.Workload) {
-		for _, call := range []harness.Call{{F: "delete"}, {F: "write", Value: "x"}, {F: "cas", Value: []int64{1}},
+		for _, call := range []harness.Call{{F: "delete", Value: "x"}, {F: "write", Value: "x"}, {F: "cas", Value: []int64{1}},
 			{F: "append"}, {F: "add", Value: []int64{1}}, {F: "read", Value: int64(3)}, {}, {F: "transfer"},
 			{F: "transfer", Value: []int64{1, 2}}, {F: "txn"}, txn(), txn("r"), txn(step("r", "x", int64(1))),
 			txn(step("w", "x", nil)), txn(step("append", "x", "1")), txn(step("cas", "x", int64(1))),
