@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/internal/preset"
@@ -113,23 +111,15 @@ func configLines(options harness.Options) []string {
 	var keys, parameters []string
 	for _, name := range slices.DeleteFunc(options.Names(), isOfReplicaSet) {
 		if parameter, isParameter := strings.CutPrefix(name, parameterPrefix); isParameter {
-			parameters = append(parameters, "  "+yamlLine(parameter, options[name]))
+			parameters = append(parameters, "  "+preset.YAMLLine(parameter, options[name]))
 		} else {
-			keys = append(keys, yamlLine(name, options[name]))
+			keys = append(keys, preset.YAMLLine(name, options[name]))
 		}
 	}
 	if len(parameters) > 0 {
 		keys = append(keys, "setParameter:")
 	}
 	return append(keys, parameters...)
-}
-
-// yamlLine quotes only what the syntax requires, because the server decides the type of a value by its key.
-func yamlLine(key, value string) string {
-	line, _ := yaml.Marshal(&yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{
-		{Kind: yaml.ScalarNode, Value: key}, {Kind: yaml.ScalarNode, Value: value},
-	}}) // any text is a valid scalar
-	return strings.TrimSuffix(string(line), "\n")
 }
 
 // syntax is containers.Target.Syntax.

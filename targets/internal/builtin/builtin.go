@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/cassandra"
 	"github.com/capsize-dev/capsize/targets/etcd"
 	"github.com/capsize-dev/capsize/targets/kafka"
 	"github.com/capsize-dev/capsize/targets/mariadb"
@@ -38,6 +39,7 @@ func Datastores() []Datastore {
 		{"rabbitmq", rabbitmq.Protocol, rabbitmq.Targets},
 		{"kafka", kafka.Protocol, kafka.Targets},
 		{"mongodb", mongodb.Protocol, mongodb.Targets},
+		{"cassandra", cassandra.Protocol, cassandra.Targets},
 	}
 }
 

@@ -4,9 +4,11 @@ package preset
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kballard/go-shellquote"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -80,6 +82,15 @@ func (c *Configuration) Add(place string, lines ...string) {
 // AddVariable appends a variable of the server's environment, as a shell sets it.
 func (c *Configuration) AddVariable(o harness.Override) {
 	c.Add(Environment, o.Name+"="+shellquote.Join(o.Value))
+}
+
+// YAMLLine returns a key with a single value. It quotes only what the syntax requires, because a server decides the type of a value
+// by its key.
+func YAMLLine(key, value string) string {
+	line, _ := yaml.Marshal(&yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{
+		{Kind: yaml.ScalarNode, Value: key}, {Kind: yaml.ScalarNode, Value: value},
+	}}) // any text is a valid scalar
+	return strings.TrimSuffix(string(line), "\n")
 }
 
 // RaftFailover returns harness.About.Failover for a Raft election timeout. Up to the usual second, any partition is long enough.

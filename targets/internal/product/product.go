@@ -31,6 +31,8 @@ type Family struct {
 	// SharesAdmin gives the protocol's admin commands to any server that speaks it. Otherwise only Compose projects get them, because a
 	// server that merely imitates the protocol tends to lack them.
 	SharesAdmin bool
+	// JoinTime is how long a server with the vendor's timeouts may need to join a new cluster, if they can only join one after another.
+	JoinTime time.Duration
 	// CannotWipe and Harmless are as in nodes.Spec.
 	CannotWipe string
 	Harmless   []string

@@ -16,6 +16,8 @@ func (cl *Clients) admit(spec nodes.Spec) func(context.Context, *nodes.Node) err
 		return spec.Ready
 	case cl.plan.Formed != "": // the cluster cannot accept a write yet
 		return Listens
+	case spec.Form != nil && spec.Leader == nil:
+		return spec.Ready
 	case spec.Form != nil: // nor can one without its tables, but it responds to queries
 		return func(ctx context.Context, n *nodes.Node) error {
 			_, err := spec.Leader(ctx, n)

@@ -38,8 +38,9 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 			c = in.asApplication(c)
 		}
 	}
-	if c.isApplication && in.Plan.StartTimeout == 0 && time.Since(in.began) > slowStart {
-		found.StartTimeout = slowStartTimeout
+	isSlow := c.isApplication && time.Since(in.began) > slowStart || in.joinTime() > 0
+	if isSlow && in.Plan.StartTimeout == 0 {
+		found.StartTimeout = slowStartTimeout + in.joinTime()
 	}
 
 	facts := factsOf(c)

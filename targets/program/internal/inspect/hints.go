@@ -36,7 +36,6 @@ type foreignProtocol struct {
 }
 
 var foreignProtocols = []foreignProtocol{
-	{"CQL", []string{"cassandra", "scylla"}, 9042},
 	{"S3", []string{"minio"}, 0},
 	{"memcached's protocol", []string{"memcached"}, 11211},
 }

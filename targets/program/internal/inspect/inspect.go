@@ -193,7 +193,7 @@ func (in *inspection) isSettled(s *server) bool {
 	case in.isWorker(s):
 		return waited > quietTime
 	case in.expectsDatastore(s) && !isProxy(s.Container):
-		return waited > cmp.Or(in.Plan.StartTimeout, datastoreTimeout)
+		return waited > cmp.Or(in.Plan.StartTimeout, datastoreTimeout+in.joinTime())
 	case !opensDeclared && len(declaredPorts(s.Container)) > 0 && s.webPort() == 0 && !isProxy(s.Container):
 		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
 	case !listens && len(in.Choices.Connect) == 0 && !slices.ContainsFunc(in.servers, in.isApplication):
@@ -231,6 +231,18 @@ func (in *inspection) expectsDatastore(s *server) bool {
 	isSuggested := func(p nodes.Protocol) bool { return hasAny(programWords(s.Container), p.Family.Words) }
 	isSibling := func(other *server) bool { return other.datastore != nil && other.stem() == s.stem() }
 	return slices.ContainsFunc(in.Datastores, isSuggested) || slices.ContainsFunc(in.servers, isSibling)
+}
+
+// joinTime returns how long all those servers may need that can only join their cluster one after another.
+func (in *inspection) joinTime() (total time.Duration) {
+	for _, s := range in.where(in.expectsDatastore) {
+		for _, p := range in.Datastores {
+			if hasAny(programWords(s.Container), p.Family.Words) || s.datastore != nil && s.datastore.Name == p.Name {
+				total += p.Family.JoinTime
+			}
+		}
+	}
+	return total
 }
 
 func (in *inspection) where(matches func(*server) bool) []*server { return filter(in.servers, matches) }

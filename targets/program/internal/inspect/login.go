@@ -61,6 +61,9 @@ func (in *inspection) rejectionTimeout(s *server) time.Duration {
 		return product.RejectionTimeout
 	}
 
+	if joinTime := s.datastore.Family.JoinTime; joinTime > 0 { // the first user is created a while after the first server has joined
+		return cmp.Or(in.Plan.StartTimeout, joinTime)
+	}
 	isAccepting := func(other *server) bool { return other.facts != nil && other.datastore.Name == s.datastore.Name }
 	if s.facts == nil && slices.ContainsFunc(in.servers, isAccepting) { // a replica may still receive the user from its primary
 		return cmp.Or(in.Plan.StartTimeout, examineTimeout)

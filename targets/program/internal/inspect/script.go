@@ -14,8 +14,8 @@ import (
 var (
 	// clientPrograms come with the images of datastores, and serve nothing.
 	clientPrograms = strings.Fields(`
-		createdb etcdctl mariadb mariadb-dump mongo mongodump mongoimport mongorestore mongosh mysql mysqladmin mysqldump pg_dump pg_dumpall
-		pg_isready pg_restore pgbench psql rabbitmqadmin rabbitmqctl redis-cli valkey-cli`)
+		cqlsh createdb etcdctl mariadb mariadb-dump mongo mongodump mongoimport mongorestore mongosh mysql mysqladmin mysqldump nodetool
+		pg_dump pg_dumpall pg_isready pg_restore pgbench psql rabbitmqadmin rabbitmqctl redis-cli valkey-cli`)
 	shellUtilities = strings.Fields(`: [ [[ break cat date echo exit export false for grep gzip printf set sleep test true wc`)
 	shellKeywords  = strings.Fields(`! { } do done elif else exec fi if then until while`)
 	shells         = strings.Fields(`ash bash sh`)

@@ -1,0 +1,71 @@
+# The cases for the shared tests. internal/datastoretest describes the keys.
+ports:
+  - name: the native transport
+    replies: {'\x04\x00\x00\x01\x05': '\x84\x00\x00\x01\x06\x00\x00\x00\x02\x00\x00'}
+    for_clients: true
+  - {name: an echo, replies: {'\x04\x00\x00\x01\x05': '\x04\x00\x00\x01\x05\x00\x00\x00\x00'}}
+
+options:
+  - {target: "cassandra,phi_convict_threshold=12", tuning: none, replaced: "phi_convict_threshold: 5", want: "phi_convict_threshold: 12"}
+  - {target: "cassandra,commitlog_sync=group", tuning: none, replaced: commitlog_sync_period, want: "commitlog_sync: group"}
+reserved: ["cassandra,commitlog_directory=/tmp", "cassandra,authenticator=Own", "cassandra,table.compaction.class=Own"]
+configuration:
+  cassandra/serial-v2: ["cassandra.yaml: paxos_variant: v2", "clients: reads at SERIAL"]
+  cassandra/one,table.gc_grace_seconds=5: ["CREATE TABLE: gc_grace_seconds = 5", "clients: reads and writes at ONE"]
+failover:
+  cassandra: 16s
+  cassandra,phi_convict_threshold=8: 22s
+excluding: [cassandra, cassandra/one, cassandra/fsync, cassandra/serial]
+
+trials:
+  - run: cassandra/serial-v2 --nemesis none --rate 30
+projects:
+  - name: cassandra
+    target: cassandra
+    unsafe: COMMITLOG_SYNC=periodic
+    schedule: &powerloss "- {at: 15s, for: 1s, fault: 'unplug:all'}" # after the compactions that the new schema causes
+    flags: [--require, durable]
+    time_limit: 20s
+    violation: lost
+    slow: true
+supervised: [cassandra]
+
+anomalies:
+  - target: cassandra
+    control: cassandra/serial
+    schedule: "- {at: 1s, for: 3s, fault: 'clock:n1:-5s'}"
+    flags: [--time-limit, 4s, --workload, register, --keys, "20"]
+    shows: lost write
+    quick: true
+  - target: cassandra
+    control: cassandra/serial
+    flags: [--time-limit, 6s, --nemesis, none, --workload, set, --keys, "1", --rate, "200", --concurrency, 4n, --require, linearizable]
+    shows: incompatible orders
+  - target: cassandra/one
+    control: cassandra
+    schedule: "- {at: 2s, for: 18s, fault: 'partition:n1'}"
+    flags: [--time-limit, 22s]
+    shows: stale read
+    log: is now DOWN
+  - target: cassandra
+    control: cassandra/fsync
+    schedule: *powerloss
+    flags: [--time-limit, 18s, --workload, set, --require, durable]
+    shows: lost write
+    log: Replaying
+  # The hints expire with the tombstones, and the compactions purge those.
+  - target: cassandra,table.gc_grace_seconds=2,table.memtable_flush_period_in_ms=2000
+    control: cassandra,table.memtable_flush_period_in_ms=2000
+    schedule: "- {at: 4s, for: 18s, fault: 'partition:n1'}"
+    flags: [--time-limit, 24s, --workload, register-deletes]
+    shows: lost delete
+    log: Compacted
+  # No increment may be applied twice or lost, although hints and the commit log are replayed.
+  - control: cassandra/fsync
+    schedule: &mixed |
+      - {at: 1s, for: 6s, fault: "partition:n1"}
+      - {at: 10s, for: 1s, fault: "kill:n2"}
+    flags: [--time-limit, 20s, --workload, counter]
+  - control: cassandra/serial-v2
+    schedule: *mixed
+    flags: [--time-limit, 20s, --workload, register]
