@@ -73,6 +73,9 @@ func (n *Node) startFirst(ctx context.Context) error {
 	return n.runHooks(ctx, "post_start", n.container().PostStart)
 }
 
+// longestComeback is how long a heal waits for a restart. After the end of the load, a run gives up on a heal sooner than its deadline says.
+const longestComeback = 10 * time.Second
+
 // restartContainer is Restart for the container of a project.
 func (n *Node) restartContainer(ctx context.Context) error {
 	if n.isInPhase(beforeStart) {
@@ -91,7 +94,7 @@ func (n *Node) restartContainer(ctx context.Context) error {
 
 	var late <-chan time.Time
 	if deadline, isLimited := ctx.Deadline(); isLimited {
-		late = time.After(time.Until(deadline) * 2 / 3) // the caller may have more to do
+		late = time.After(min(time.Until(deadline)*2/3, longestComeback)) // the caller may have more to do
 	}
 	select {
 	case err := <-n.beginComeback():

@@ -226,8 +226,8 @@ func (n *Node) Kill(ctx context.Context) error {
 }
 
 // Restart starts every process that is down, in the order of the [Spec]. It returns when they run, which may be
-// before they serve. The container of a Compose project may have to wait for others. If that takes most of the time until the
-// deadline of ctx, Restart returns, and the container starts later.
+// before they serve. The container of a Compose project may have to wait for others. If ctx has a deadline and that takes long,
+// Restart returns, and the container starts later.
 func (n *Node) Restart(ctx context.Context) error {
 	if n.container() != nil {
 		return n.restartContainer(ctx)
