@@ -55,10 +55,10 @@ func (d defaults) describe() []string {
 
 	switch d.settings[commitLogSync] {
 	case "":
-		notes = append(notes, commitLogSync+" is unknown, because the server does not reveal its settings to this login")
+		notes = append(notes, "the setting "+commitLogSync+" is unknown, because the server does not reveal it to this login")
 	case periodic:
 		period := cmp.Or(d.settings[commitLogPeriod], d.settings[commitLogPeriod+"_in_ms"]+"ms") // the name before 4.1
-		notes = append(notes, commitLogSync+" is periodic, so a write is acknowledged up to "+period+" before it is fsynced")
+		notes = append(notes, fmt.Sprintf("with %s: periodic, a write is acknowledged up to %s before it is fsynced", commitLogSync, period))
 	}
 
 	authenticator := cmp.Or(d.settings["authenticator.class_name"], d.settings["authenticator"]) // the name before 5.0

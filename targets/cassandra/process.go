@@ -36,7 +36,6 @@ var javaPresets = preset.Table{
 var javaFlags = []string{
 	"-XX:-UsePerfData", "-XX:-UseDynamicNumberOfCompilerThreads", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
 	"-Dcassandra.memtable_row_overhead_computation_step=100", // by default, each start measures the size of 100,000 rows
-	"-Dorg.apache.cassandra.disable_mbean_registration=true", // only nodetool would need them
 	"-Dchronicle.analytics.disable=true",                     // the telemetry of a library
 	"-Djava.net.preferIPv4Stack=true", "-Dio.netty.tryReflectionSetAccessible=true", "-Dcassandra-foreground=yes",
 	"-Dcassandra.storagedir=" + datastore.Data, "-Dcassandra.config=file://" + configFile, "-Dlogback.configurationFile=" + logbackFile,

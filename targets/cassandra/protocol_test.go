@@ -32,7 +32,7 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 		Process: func(m nodes.Member) nodes.Process {
 			server := processes(m, nil)[0]
 			server.Files[configFile] += securedConfig
-			server.Env["JVM_EXTRA_OPTS"] += " -Dcassandra.superuser_setup_delay_ms=0"
+			server.Env["JVM_EXTRA_OPTS"] += " -Dcassandra.superuser_setup_delay_ms=1000"
 			return server
 		},
 	}

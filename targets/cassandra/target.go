@@ -20,18 +20,19 @@ type setting struct {
 	level         gocql.Consistency
 	presets       preset.Table
 	ladder        []string
+	weaker        []string
 }
 
 // Targets returns Cassandra in its settings.
 func Targets() []harness.Target {
 	batch := harness.Override{Name: commitLogSync, Value: "batch", Default: periodic}
 	paxos2 := harness.Override{Name: paxosVariant, Value: "v2", Default: "v1"}
-	safest := []string{"cassandra/serial-v2"}
+	safer := []string{"cassandra/fsync", "cassandra/serial-v2"}
 	all := []setting{
-		{name: "cassandra", summary: "reads and writes at QUORUM", level: gocql.Quorum, ladder: []string{"cassandra/fsync", safest[0]}},
-		{name: "cassandra/one", summary: "reads and writes at ONE", level: gocql.One, ladder: []string{"cassandra/fsync", safest[0]}},
+		{name: "cassandra", summary: "reads and writes at QUORUM", level: gocql.Quorum, ladder: safer, weaker: []string{"cassandra/one"}},
+		{name: "cassandra/one", summary: "reads and writes at ONE", level: gocql.One, ladder: safer},
 		{name: "cassandra/fsync", summary: "QUORUM, commitlog_sync=batch", level: gocql.Quorum, presets: preset.Table{batch}},
-		{name: "cassandra/serial", summary: "lightweight transactions", level: gocql.Serial, ladder: safest},
+		{name: "cassandra/serial", summary: "lightweight transactions", level: gocql.Serial, ladder: []string{"cassandra/serial-v2"}},
 		{name: "cassandra/serial-v2", summary: "Paxos v2, commitlog_sync=batch", level: gocql.Serial, presets: preset.Table{paxos2, batch}},
 	}
 
@@ -57,7 +58,7 @@ func (s setting) layout() datastore.Layout {
 
 func (s setting) about() harness.About {
 	about := harness.About{
-		Summary: s.summary, Ladder: s.ladder, Client: served(client{level: s.level}), Startup: 30 * time.Second,
+		Summary: s.summary, Ladder: s.ladder, Weaker: s.weaker, Client: served(client{level: s.level}), Startup: 30 * time.Second,
 		Settings: []harness.Setting{flushSetting}, Overrides: slices.Concat(s.presets, presets, javaPresets),
 		Recommended: harness.Recommendation{
 			Workload: "register-once", Nemesis: "partition:one", Rate: 50, OpTimeout: 2 * time.Second,

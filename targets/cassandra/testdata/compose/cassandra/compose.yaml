@@ -16,7 +16,7 @@ x-node: &node
     MAX_HEAP_SIZE: 512M
     # With the vendor's delays, each node would need over a minute to join.
     JVM_EXTRA_OPTS: >-
-      -Dcassandra.ring_delay_ms=3000 -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=0
+      -Dcassandra.ring_delay_ms=3000 -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=1000
       -Dchronicle.analytics.disable=true
   healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/127.0.0.1/9042"], interval: 2s, start_period: 5m}
 
