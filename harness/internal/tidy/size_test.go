@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -26,8 +27,10 @@ const maxGalleryFiles = 1000
 const (
 	repositoryRoot = "../../.."
 	galleryDir     = "results/gallery/"
-	releasedDir    = "cmd/cli/testdata/released/"
 )
+
+// outsideModule has the directories of recorded results, each of which has a go.mod.
+var outsideModule = []string{galleryDir, "cmd/cli/testdata/released/", "docs/evidence/"}
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.
 var compiledMagics = []string{"\x7fELF", "\xcf\xfa\xed\xfe", "\xce\xfa\xed\xfe", "\xca\xfe\xba\xbe", "MZ", "\x00asm", "!<arch>\n"}
@@ -94,7 +97,7 @@ func TestModuleZipIsSmall(t *testing.T) {
 	var compressed bytes.Buffer
 	archive := zip.NewWriter(&compressed)
 	eachTrackedFile(t, func(path string, content []byte) {
-		if strings.HasPrefix(path, galleryDir) || strings.HasPrefix(path, releasedDir) {
+		if slices.ContainsFunc(outsideModule, func(dir string) bool { return strings.HasPrefix(path, dir) }) {
 			return
 		}
 		file, err := archive.Create(prefix + path)
@@ -109,7 +112,7 @@ func TestModuleZipIsSmall(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, dir := range []string{galleryDir, releasedDir} {
+	for _, dir := range outsideModule {
 		if _, err := os.Stat(filepath.Join(repositoryRoot, dir, "go.mod")); err != nil {
 			t.Errorf("%sgo.mod is missing; it keeps that directory out of the module", dir)
 		}
