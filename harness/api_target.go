@@ -119,6 +119,9 @@ type About struct {
 	// Routed is set if clients send each request to whichever server is responsible for it, such as the leader. An operation's node
 	// is then only where its client runs. Reports say "a client of n4" instead of "n4", and infer nothing about that node's data.
 	Routed bool
+	// NoSnapshots is set if a replica catches up in the same way, however many writes of a run it has missed. A swarm then omits the heavy
+	// loads that make a replica need a snapshot.
+	NoSnapshots bool
 	// AdminCommands lists the commands that any of its nodes has: see [Administrable]. Other commands are refused before the start.
 	AdminCommands []string
 	// NeedsPeers lists those of the AdminCommands that a single node rejects, such as a transfer of leadership.

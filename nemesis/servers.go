@@ -109,7 +109,7 @@ func (r *serverRun) scenarios() []func() {
 	offer(2, true, func() { r.combine(mixed) })
 	offer(4, true, func() { r.combine(mixed, draw(r.rng, []serverStyle{mixed, crashLoop, failovers})) })
 	offer(min(max(len(r.commands()), 3), 6), hasCommands, r.operate) // so that more commands do not make each one rarer
-	offer(1, true, r.outrun)
+	offer(1, !r.about.NoSnapshots, r.outrun)
 	offer(2, r.about.Quorum, r.restartWithout)
 	offer(1, isSimulated(r.given), r.outlast)
 

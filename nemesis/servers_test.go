@@ -268,3 +268,13 @@ func TestSearchWaitsForAnElectionAfterItCrashesTheLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchHasNoHeavyLoadForAServerWithoutSnapshots(t *testing.T) {
+	for _, noSnapshots := range []bool{false, true} {
+		_, features := featuresOf(harness.Test{Target: builtServer{about: harness.About{NoSnapshots: noSnapshots}}})
+		hasHeavyLoad := slices.ContainsFunc(features, func(has map[string]bool) bool { return has["heavy load"] })
+		if hasHeavyLoad == noSnapshots {
+			t.Errorf("with NoSnapshots: %t, a run has a heavy load: %t", noSnapshots, hasHeavyLoad)
+		}
+	}
+}

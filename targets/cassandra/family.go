@@ -50,6 +50,7 @@ func family() *product.Family {
 			Source:      dynamoPage + " " + readRepairPage,
 			Exclusions:  []harness.Exclusion{clockSkew, powerLoss},
 			KnownBugs:   knownBugs(),
+			NoSnapshots: true,
 			Failover:    failover(harness.Options{phiThreshold: defaultPhiThreshold}),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},

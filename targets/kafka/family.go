@@ -38,6 +38,7 @@ func family() *product.Family {
 			Exclusions:  []harness.Exclusion{{Fault: "unplug", Source: replicationPage}},
 			KnownBugs:   knownBugs(),
 			Routed:      true,
+			NoSnapshots: true, // a follower fetches the records from the log, which keeps them all
 			Failover:    failover(harness.Options{brokerSession: defaultBrokerSession}),
 			Recommended: harness.Recommendation{Workload: "log", Rate: 50, OpTimeout: 2 * time.Second},
 		},

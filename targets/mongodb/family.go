@@ -31,6 +31,7 @@ func family() *product.Family {
 			Source:      defaultsPage + " " + rollbacksPage,
 			Documented:  map[string]string{harness.StaleRead: isolationPage, "dirty read": isolationPage},
 			Routed:      true,
+			NoSnapshots: true, // the oplog holds more than a run writes
 			Failover:    usualElectionTimeout + usualCatchUp,
 			Recommended: harness.Recommendation{Workload: defaultWorkload, Rate: 50, OpTimeout: 2 * time.Second},
 		},

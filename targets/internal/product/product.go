@@ -74,6 +74,7 @@ func (f *Family) Complete(about harness.About) harness.About {
 	about.ManualRecovery = cmp.Or(about.ManualRecovery, f.About.ManualRecovery)
 	about.Failover = cmp.Or(about.Failover, f.About.Failover)
 	about.Routed = about.Routed || f.About.Routed
+	about.NoSnapshots = f.About.NoSnapshots
 	return about
 }
 
