@@ -340,7 +340,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 		InFile: "a list of faults with their times, which replaces nemesis; the flag takes a file with such a list",
 	}, {
 		Name: "seed", Traits: key.Condition | key.Common, Group: key.Run,
-		Help: "seed of the operations and faults (default: random)",
+		Help: "seed of operations and faults (default: random)",
 	}, {
 		Name: "fail_fast", Traits: key.ZeroIsValue | key.Common, Group: key.Run,
 		Help: "stop at the first violation, also of many runs",
