@@ -18,7 +18,8 @@ x-node: &node
     JVM_EXTRA_OPTS: >-
       -Dcassandra.ring_delay_ms=3000 -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=1000
       -Dchronicle.analytics.disable=true
-  healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/127.0.0.1/9042"], interval: 2s, start_period: 5m}
+  # The port opens when the node has joined. The next node must not start before gossip has told that to the seed, which takes a second.
+  healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/127.0.0.1/9042 && sleep 3"], interval: 2s, start_period: 5m}
 
 services:
   cassandra1: *node
