@@ -24,7 +24,7 @@ type counterClient struct{ client }
 func (client) Close() error { return nil }
 
 // errConditionFalse is indeterminate: the coordinator may have repeated its proposal, and found the effect of the first.
-var errConditionFalse = errors.New("the server reports that the condition of a unique write did not hold")
+var errConditionFalse = errors.New("the server did not apply a write whose condition should always hold")
 
 // write sends a statement. Paxos orders only conditional writes, so with SERIAL, it adds a condition that always holds.
 func (c client) write(ctx context.Context, statement, condition string, values ...any) (revision int64, err error) {

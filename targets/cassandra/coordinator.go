@@ -63,7 +63,7 @@ func (c *coordinator) open() (*gocql.Session, error) {
 	config.ConnectTimeout = handshakeTimeout
 	config.Timeout = requestTimeout
 	config.SerialConsistency = gocql.Serial
-	config.DefaultTimestamp = false
+	config.DefaultTimestamp = false // otherwise capsize's own clock would assign the timestamps, and clock skew would test nothing
 	config.Authenticator = gocql.PasswordAuthenticator{Username: c.login.User, Password: c.login.Password}
 
 	// A session without a connection is replaced, and needs no knowledge of the other servers.

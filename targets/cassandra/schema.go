@@ -54,7 +54,7 @@ func (k keyspace) create(sizes map[string]int) string {
 	return "CREATE KEYSPACE IF NOT EXISTS " + k.quoted() + " WITH replication = {" + strings.Join(replication, ", ") + "}"
 }
 
-// createTable returns the statement that creates a table, with those of the options that are a table's.
+// createTable returns the statement that creates a table, with the options that begin with tablePrefix as its properties.
 func (k keyspace) createTable(t table, options harness.Options) string {
 	statement := "CREATE TABLE IF NOT EXISTS " + k.qualify(t) + " (" + t.columns + ")"
 	if properties := tableProperties(options); len(properties) > 0 {
