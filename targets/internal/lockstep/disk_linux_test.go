@@ -24,6 +24,17 @@ func TestAPowerLossReordersUnsyncedWrites(t *testing.T) {
 	o.wantFinding(t, "a counted record is missing")
 }
 
+// Cassandra refuses to start if a file that a compaction has replaced comes back with another time.
+func TestARemovedFileComesBackWithItsModificationTime(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	o := crashes("unplug", "-disk generations").run(t)
+	o.wantVerdict(t, harness.Valid)
+	if log := o.log(t, "n1"); !strings.Contains(log, "removing an old generation") {
+		t.Errorf("no power loss has undone a removal:\n%s", log)
+	}
+}
+
 func TestReservedSpaceSurvivesAFullDisk(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()

@@ -149,6 +149,9 @@ func (r *recovery) recreate(n *node, path string) error {
 	if err != nil {
 		return err
 	}
+	if r.disk.Recreated != nil {
+		r.disk.Recreated(n.inode, created.inode)
+	}
 	n.inode = created.inode
 	s.path = path
 	if n.mode&typeMask != typeSymlink {

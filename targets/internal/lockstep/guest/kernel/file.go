@@ -94,7 +94,7 @@ func (f *file) roomFor(offset, length int64) int64 {
 		return length
 	}
 
-	allocated := max(offset/blockSize*blockSize, wholeBlocks(*reservationOf(f.inode.number)))
+	allocated := max(offset/blockSize*blockSize, wholeBlocks(*shared.Reservation(f.inode.number)))
 	if hole, errno := linux(syscall.SYS_LSEEK, f.real, uintptr(allocated), nextHole); errno == 0 {
 		allocated = wholeBlocks(int64(hole))
 	}
@@ -107,11 +107,6 @@ func (f *file) roomFor(offset, length int64) int64 {
 }
 
 func wholeBlocks(size int64) int64 { return (size + blockSize - 1) / blockSize * blockSize }
-
-// reservationOf returns where the end of the reserved space of a file on the disk is kept.
-func reservationOf(number uint64) *int64 {
-	return &shared.Reserved[number%uint64(len(shared.Reserved))]
-}
 
 // fails reports whether an operation on the file gets an I/O error, and counts it.
 func (n *inode) fails(isFailing bool) bool {
@@ -270,7 +265,7 @@ func (f *file) cutOrExtend(size int64) syscall.Errno {
 	}
 
 	if f.inode.onDisk && !grows {
-		*reservationOf(f.inode.number) = 0
+		*shared.Reservation(f.inode.number) = 0
 	}
 	f.inode.journal(wire.Frame{Kind: wire.Truncated, A: size})
 	return 0
@@ -302,7 +297,7 @@ func (f *file) allocate(mode int, offset, length int64) syscall.Errno {
 	}
 
 	if f.inode.onDisk {
-		reserved := reservationOf(f.inode.number)
+		reserved := shared.Reservation(f.inode.number)
 		*reserved = max(*reserved, end)
 	}
 	if mode == abi.KeepSize {

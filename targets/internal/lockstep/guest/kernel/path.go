@@ -224,7 +224,7 @@ func (p place) created(target string) {
 	if status.Nlink == 1 || status.Mode&syscall.S_IFMT == syscall.S_IFDIR { // otherwise it is a hard link to an old file
 		touch(modTimeOf(&status))
 		if status.Dev == diskDevice {
-			*reservationOf(status.Ino) = 0
+			*shared.Reservation(status.Ino) = 0
 		}
 	}
 
@@ -460,12 +460,11 @@ func disguise(status syscall.Stat_t) syscall.Stat_t {
 
 // modTimeOf returns where the modification time of a file is kept, or nil for a file of the host, which the node cannot modify.
 func modTimeOf(status *syscall.Stat_t) *int64 {
-	slots := uint64(len(shared.ModTimes))
 	switch status.Dev {
 	case diskDevice:
-		return &shared.ModTimes[2*status.Ino%slots]
+		return shared.DiskModTime(status.Ino)
 	case rootDevice:
-		return &shared.ModTimes[(2*status.Ino+1)%slots]
+		return shared.RootModTime(status.Ino)
 	}
 	return foreignModTime(status)
 }

@@ -55,6 +55,25 @@ type Memory struct {
 	Output   Queue
 }
 
+// DiskModTime returns where the modification time of a file on the disk is kept. The odd slots belong to the root file system.
+func (m *Memory) DiskModTime(inode uint64) *int64 {
+	return &m.ModTimes[2*inode%uint64(len(m.ModTimes))]
+}
+
+// RootModTime is like [Memory.DiskModTime] for the root file system.
+func (m *Memory) RootModTime(inode uint64) *int64 {
+	return &m.ModTimes[(2*inode+1)%uint64(len(m.ModTimes))]
+}
+
+// Reservation returns where the offset is kept up to which a file on the disk has reserved space.
+func (m *Memory) Reservation(inode uint64) *int64 { return &m.Reserved[inode%uint64(len(m.Reserved))] }
+
+// MoveInode lets a file on the disk keep its modification time and its reserved space under a new inode number.
+func (m *Memory) MoveInode(from, to uint64) {
+	*m.DiskModTime(to) = *m.DiskModTime(from)
+	*m.Reservation(to) = *m.Reservation(from)
+}
+
 // Control holds everything about a step that is not a [Frame]. Times and durations are in nanoseconds.
 type Control struct {
 	Turn uint32 // a futex

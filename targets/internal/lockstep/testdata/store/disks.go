@@ -24,7 +24,7 @@ type disk interface {
 
 var disks = map[string]disk{
 	"log": &logDisk{}, "snapshot": snapshotDisk{}, "mmap": &mappedDisk{}, "counted": &countedDisk{}, "direct": &directDisk{},
-	"copy": &copyingDisk{}, "attributes": &attributeDisk{},
+	"copy": &copyingDisk{}, "attributes": &attributeDisk{}, "generations": generationDisk{},
 }
 
 // openDurably opens a file, and makes its name and current content durable.

@@ -22,7 +22,7 @@ const leader = "n1"
 var (
 	name      = flag.String("name", leader, "the name of this node")
 	peers     = flag.String("peers", "", "the names of the other nodes, comma-separated")
-	diskKind  = flag.String("disk", "log", "how to store values: log, snapshot, mmap, counted, direct, copy or attributes")
+	diskKind  = flag.String("disk", "log", "how to store values: log, snapshot, mmap, counted, direct, copy, attributes or generations")
 	omit      = flag.String("omit", "", "a step to leave out: sync, directory-sync, repair, range, barrier or rewrite")
 	syncCall  = flag.String("sync", "fsync", "how the log is synced: fsync, sync or syncfs")
 	reserve   = flag.Bool("reserve", false, "reserve space for the log")
