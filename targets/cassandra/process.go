@@ -41,6 +41,14 @@ var javaFlags = []string{
 	"-Dcassandra.storagedir=" + datastore.Data, "-Dcassandra.config=file://" + configFile, "-Dlogback.configurationFile=" + logbackFile,
 }
 
+// simulationFlags suit a machine that runs one thread at a time.
+var simulationFlags = []string{
+	"-Dcassandra.approximate_time_precision_ms=20", // by default, a thread wakes every 2 ms to read the clock
+	// Some threads spin until another has finished. The simulator recognizes that only in compiled code, because the interpreter counts
+	// the iterations. With this flag, a hot loop waits for the compiler, which could not run beside it.
+	"-Xbatch",
+}
+
 // reflected has the packages of the JDK that Cassandra reaches by reflection, each after its module.
 var reflected = strings.Fields(`
 	java.base/java.io java.base/java.lang java.base/java.lang.module java.base/java.lang.ref java.base/java.lang.reflect java.base/java.math
@@ -64,7 +72,7 @@ const logback = `<configuration>
 func processes(m nodes.Member, own preset.Table) []nodes.Process {
 	flags := slices.Clone(javaFlags)
 	if m.IsSimulated {
-		flags = append(flags, "-Dcassandra.approximate_time_precision_ms=20") // by default, a thread wakes every 2 ms to read the clock
+		flags = append(flags, simulationFlags...)
 	}
 	for _, name := range reflected {
 		flags = append(flags, "--add-opens="+name+"=ALL-UNNAMED")
