@@ -40,13 +40,16 @@ const (
 func Candidates(image, override string) []string {
 	wanted := cmp.Or(override, image)
 	names := slices.Compact([]string{wanted, Mirrored(wanted)})
-	_, tag := SplitTag(override)
-	switch own := StandIn(image); {
-	case !mayHaveStandIn(wanted):
-	case override == "":
-		names = append(names, own)
-	case tag != "" && StandIn(override) == own && !strings.Contains(override, "@"):
+	own := StandIn(image)
+	if !mayHaveStandIn(wanted) || StandIn(wanted) != own {
+		return names
+	}
+
+	if _, tag := SplitTag(wanted); tag != "" && !strings.Contains(wanted, "@") {
 		names = append(names, own+":"+strings.TrimPrefix(tag, "v"))
+	}
+	if override == "" { // a user who names a version must not get another
+		names = append(names, own)
 	}
 	return names
 }

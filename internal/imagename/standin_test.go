@@ -20,3 +20,18 @@ func TestAStandInReplacesOnlyItsOwnImage(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStandInOfTheSameVersionIsPreferred(t *testing.T) {
+	for _, c := range []struct {
+		image, override string
+		want            []string
+	}{
+		{"cassandra:4.1", "", []string{"cassandra:4.1", "capsize-standin/cassandra:4.1", "capsize-standin/cassandra"}},
+		{"cassandra", "", []string{"cassandra", "capsize-standin/cassandra"}},
+		{"cassandra:5.0", "cassandra:4.1", []string{"cassandra:4.1", "capsize-standin/cassandra:4.1"}},
+	} {
+		if got := Candidates(c.image, c.override); !slices.Equal(got, c.want) {
+			t.Errorf("the candidates for %s with the override %q are %q, want %q", c.image, c.override, got, c.want)
+		}
+	}
+}
