@@ -126,6 +126,15 @@ func TestAnEventLoopThatWakesItselfGivesWay(t *testing.T) {
 	}
 }
 
+func TestAnEventLoopThatNeverWaitsIsSlowedDown(t *testing.T) {
+	testtier.System(t)
+	t.Parallel()
+	log := plan{server: "store", isSupervised: true, before: executableOf(t, "cprobe") + " restless"}.run(t).log(t, "n1")
+	if !regexp.MustCompile(`(?m)^\d{4} rounds$`).MatchString(log) {
+		t.Errorf("want some thousand rounds, and not millions:\n%s", log)
+	}
+}
+
 func TestALongBusyWaitEndsDeterministically(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()

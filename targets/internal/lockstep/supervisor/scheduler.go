@@ -4,6 +4,7 @@ package supervisor
 
 import (
 	"slices"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -104,11 +105,28 @@ var pollCalls = []uintptr{
 // mayYield is the scheduling point before each call. An event loop gives way in every round, because it may be waking itself until
 // another thread has made progress, as Erlang's does.
 func (t *thread) mayYield(trap uintptr) {
-	t.givesWay = slices.Contains(pollCalls, trap)
+	beginsRound := slices.Contains(pollCalls, trap)
+	if beginsRound {
+		t.slowBusyLoop()
+	}
+
+	t.givesWay = beginsRound
 	interval := max(int(t.supervisor.memory.YieldInterval)/pointsPerCall, 1)
 	if t.givesWay || kernel.IsStepOver() || kernel.Random(interval) == 0 {
 		t.yield()
 	}
+}
+
+// slowBusyLoop delays an event loop that never waits, as a busy machine might. Kafka's sender of transaction markers wakes itself for as
+// long as a partition has no leader, and at full speed, a simulated second of that would take a million stops.
+func (t *thread) slowBusyLoop() {
+	const maxRounds, delay = 1024, int64(time.Millisecond)
+
+	rounds := t.busyRounds + 1
+	if rounds > maxRounds {
+		t.Block(kernel.ExactlyAfter(delay))
+	}
+	t.busyRounds = rounds // the delay does not count as a wait
 }
 
 // mayWaitAtThrow is the scheduling point before an exception. A thread may retry an operation that throws until another thread stops it,

@@ -597,6 +597,17 @@ static void wakeful(void) {
 	printf("%d rounds\n", rounds);
 }
 
+// restless is an event loop that wakes itself for two to three seconds.
+static void restless(void) {
+	struct pollfd ready = {.fd = eventfd(1, 0), .events = POLLIN};
+	time_t end = time(NULL) + 3;
+	int rounds = 0;
+	for (; time(NULL) < end; rounds++) {
+		poll(&ready, 1, -1);
+	}
+	printf("%d rounds\n", rounds);
+}
+
 static pthread_mutex_t other_mutex = PTHREAD_MUTEX_INITIALIZER;
 
 static void *set_flag_after_mutexes(void *unused) {
@@ -672,6 +683,8 @@ int main(int count, char **arguments) {
 		printf("%lu\n", generated_random() | 3UL << 62);
 	} else if (strcmp(arguments[1], "wakeful") == 0) {
 		wakeful();
+	} else if (strcmp(arguments[1], "restless") == 0) {
+		restless();
 	} else if (strcmp(arguments[1], "spin-with-mutexes") == 0) {
 		spin_with_mutexes();
 	} else if (strcmp(arguments[1], "spin-with-exceptions") == 0) {
