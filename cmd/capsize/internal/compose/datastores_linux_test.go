@@ -83,7 +83,7 @@ func testEachDatastore(t *testing.T, runtime string, common ...string) {
 			// In simulation, the seed decides which unsynced writes survive, and they all may.
 			for _, seed := range seeds {
 				for _, f := range run(t, "--seed", seed, "--env", p.Unsafe).Findings {
-					if f.Promised && regexp.MustCompile(p.Violation).MatchString(f.Name) {
+					if (f.Promised || f.Required) && regexp.MustCompile(p.Violation).MatchString(f.Name) {
 						return
 					}
 				}
