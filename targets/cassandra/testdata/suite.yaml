@@ -60,6 +60,23 @@ anomalies:
     flags: [--time-limit, 24s, --workload, register-deletes]
     shows: lost delete
     log: Compacted
+  # CASSANDRA-21673. About one in six of these power losses leaves zeros at the end of the compaction's log. The control has no compactions.
+  - target: cassandra/serial-v2,table.memtable_flush_period_in_ms=300
+    control: cassandra/serial-v2
+    schedule: |
+      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: unplug}
+      - {<<: *compaction, at: 4s}
+      - {<<: *compaction, at: 6s}
+      - {<<: *compaction, at: 8s}
+      - {<<: *compaction, at: 10s}
+      - {<<: *compaction, at: 12s}
+      - {<<: *compaction, at: 14s}
+      - {<<: *compaction, at: 16s}
+      - {<<: *compaction, at: 18s}
+      - {<<: *compaction, at: 20s}
+    flags: [--time-limit, 26s, --nodes, "1", --rate, "10", --tuning, "disks=30ms,journal=ordered"]
+    shows: crash
+    log: Incomplete fileset detected
   # No increment may be applied twice or lost, although hints and the commit log are replayed.
   - control: cassandra/fsync
     schedule: &mixed |
