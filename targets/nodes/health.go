@@ -3,8 +3,10 @@ package nodes
 import (
 	"context"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/project"
 )
 
@@ -17,41 +19,107 @@ type healthChecks struct {
 	output  string
 }
 
-// maxHealthInterval shortens the wait for a container that has a long interval. It is given up no sooner than Docker would.
-const maxHealthInterval = time.Second
+const (
+	// maxHealthInterval shortens the wait for a container that has a long interval. It is given up no sooner than Docker would.
+	maxHealthInterval = time.Second
+	// startHealthInterval is Docker's default for the checks of a container that is starting.
+	startHealthInterval = 5 * time.Second
+)
+
+// ownHealthCheck returns the container's health check, or nil if it has none or an engine runs it.
+func (n *Node) ownHealthCheck() *project.HealthCheck {
+	if _, isEngine := n.cluster.host.(executor); isEngine {
+		return nil
+	}
+	return n.container().HealthCheck()
+}
 
 // withHealth adds the health of a running container to its state, unless the host has done so.
 func (n *Node) withHealth(ctx context.Context, now State) State {
-	check := n.container().HealthCheck()
-	if _, isEngine := n.cluster.host.(executor); isEngine || check == nil || !now.Running {
+	check := n.ownHealthCheck()
+	if check == nil || !now.Running {
 		return now
 	}
 	h := &n.health
 	h.turn.Lock()
 	defer h.turn.Unlock()
 
-	if !h.started.Equal(now.Started) {
-		h.started = now.Started
-		h.last = time.Time{}
-		h.status = project.IsStarting
-	}
+	h.follow(now.Started)
 	if h.status != project.IsHealthy && time.Since(h.last) >= min(check.Interval, maxHealthInterval) {
-		checking, cancel := context.WithTimeout(ctx, check.Timeout)
-		output, code, err := n.runProcess(checking, Process{Command: check.Command()})
-		cancel()
-		h.last = time.Now()
-		h.output = strings.TrimSpace(output)
-
-		switch {
-		case err == nil && code == 0:
-			h.status = project.IsHealthy
-		case time.Since(now.Started) > check.StartPeriod+time.Duration(check.Retries)*check.Interval:
-			h.status = project.IsUnhealthy
-		default:
-			h.status = project.IsStarting
-		}
+		n.checkHealth(ctx, check)
 	}
 	now.Health = h.status
 	now.HealthOutput = h.output
 	return now
+}
+
+// runHealthChecks repeats the health checks that no engine runs, even if no container waits for them. The cluster may need their effects,
+// as when a check initiates a replica set. stop waits for the checks that are in progress.
+func (d *deployment) runHealthChecks(ctx context.Context) (stop func()) {
+	repeating, cancel := context.WithCancel(ctx)
+	var group sync.WaitGroup
+	for _, n := range d.everyNode() {
+		check := n.ownHealthCheck()
+		if check == nil {
+			continue
+		}
+		group.Go(func() {
+			for harness.Wait(repeating, min(check.Interval, startHealthInterval)) {
+				n.checkHealthIfDue(ctx, check)
+			}
+		})
+	}
+
+	return func() {
+		cancel()
+		group.Wait()
+	}
+}
+
+func (n *Node) checkHealthIfDue(ctx context.Context, check *project.HealthCheck) {
+	now, err := n.cluster.host.State(ctx, n.made()[0].id)
+	if err != nil || !now.Running {
+		return
+	}
+	h := &n.health
+	h.turn.Lock()
+	defer h.turn.Unlock()
+
+	h.follow(now.Started)
+	interval := check.Interval
+	if h.status != project.IsHealthy {
+		interval = min(interval, startHealthInterval)
+	}
+	if time.Since(h.last) >= interval {
+		n.checkHealth(ctx, check)
+	}
+}
+
+// follow forgets the results of an earlier start of the server.
+func (h *healthChecks) follow(started time.Time) {
+	if !h.started.Equal(started) {
+		h.started = started
+		h.last = time.Time{}
+		h.status = project.IsStarting
+	}
+}
+
+// checkHealth runs the check once. The caller must have the turn.
+func (n *Node) checkHealth(ctx context.Context, check *project.HealthCheck) {
+	ctx, cancel := context.WithTimeout(ctx, check.Timeout)
+	defer cancel()
+	output, code, err := n.runProcess(ctx, Process{Command: check.Command()})
+
+	h := &n.health
+	h.last = time.Now()
+	h.output = strings.TrimSpace(output)
+	switch {
+	case err == nil && code == 0:
+		h.status = project.IsHealthy
+	case h.status == project.IsHealthy: // Docker tolerates some failures, and the checks end with the start
+	case time.Since(h.started) > check.StartPeriod+time.Duration(check.Retries)*check.Interval:
+		h.status = project.IsUnhealthy
+	default:
+		h.status = project.IsStarting
+	}
 }

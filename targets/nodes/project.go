@@ -89,6 +89,9 @@ func (d *deployment) fence(ctx context.Context) (err error) {
 // one member before it starts the next, because each may need a quorum.
 func (d *deployment) startProject(ctx context.Context) error {
 	d.watch()
+	stopHealthChecks := d.runHealthChecks(ctx)
+	defer stopHealthChecks()
+
 	if err := d.startContainers(ctx); err != nil {
 		return err
 	}

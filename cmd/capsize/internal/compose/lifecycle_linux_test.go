@@ -31,6 +31,18 @@ func TestKeysDecideTheVerdictInEveryRuntime(t *testing.T) {
 	}
 }
 
+// Many projects of MongoDB initiate their replica set in this way.
+func TestAHealthCheckRunsDuringTheStartAlthoughNoServiceWaitsForIt(t *testing.T) {
+	w := newWorkspace(t, "testdata/restart-order", "redis")
+	t.Parallel()
+	w.write("compose.override.yaml", `services:
+  replica:
+    command: [sh, -c, "sleep 3; exec redis-server --dir /data --protected-mode no --replicaof primary 6379"]
+    healthcheck: {test: [CMD, redis-cli, -h, primary, eval, "redis.log(redis.LOG_WARNING, 'the check has run')", "0"], interval: 1s}`)
+	w.expect("capsize run compose.yaml --allow-command --runtime virtual --nemesis none --time-limit 2s --rate 30 --seed 1", exitcode.Valid)
+	w.expect("cat results/runs/latest/nodes/primary/server.log", 0, "the check has run")
+}
+
 // These cases change the project restart-order. They are simulated, so their long waits cost nothing.
 func TestARestartFollowsComposeOrTheEngine(t *testing.T) {
 	primaryAfter := func(restart string) string {
