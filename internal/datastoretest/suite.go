@@ -106,6 +106,10 @@ type Anomaly struct {
 	IsQuick  bool     `yaml:"quick"` // it is in the system tier, and not only in the nightly one
 	// Tolerates has the anomalies that the vendor documents for the control.
 	Tolerates []string `yaml:"tolerates"`
+	// KnownBug is the title of the bug as which the finding must be recognized, if any.
+	KnownBug string `yaml:"known_bug"`
+	// ControlSchedule replaces Schedule for the control, if no setting survives those faults.
+	ControlSchedule string `yaml:"control_schedule"`
 }
 
 // Project is a Compose project in testdata/compose. It is safe as it is, and unsafe with one variable.

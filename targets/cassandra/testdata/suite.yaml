@@ -60,9 +60,13 @@ anomalies:
     flags: [--time-limit, 24s, --workload, register-deletes]
     shows: lost delete
     log: Compacted
-  # CASSANDRA-21673. About one in six of these power losses leaves zeros at the end of the compaction's log. The control has no compactions.
-  - target: cassandra/serial-v2,table.memtable_flush_period_in_ms=300
-    control: cassandra/serial-v2
+  # About one in six of these power losses leaves zeros at the end of the compaction's log. A kill at the same moment loses nothing.
+  - target: &compacting cassandra/serial-v2,table.memtable_flush_period_in_ms=300
+    control: *compacting
+    control_schedule: |
+      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: kill}
+      - {<<: *compaction, at: 4s}
+      - {<<: *compaction, at: 6s}
     schedule: |
       - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: unplug}
       - {<<: *compaction, at: 4s}
@@ -76,7 +80,7 @@ anomalies:
       - {<<: *compaction, at: 20s}
     flags: [--time-limit, 26s, --nodes, "1", --rate, "10", --tuning, "disks=30ms,journal=ordered"]
     shows: crash
-    log: Incomplete fileset detected
+    known_bug: Cassandra cannot restart after an interrupted compaction (CASSANDRA-21673)
   # No increment may be applied twice or lost, although hints and the commit log are replayed.
   - control: cassandra/fsync
     schedule: &mixed |

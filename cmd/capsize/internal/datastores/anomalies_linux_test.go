@@ -1,6 +1,7 @@
 package datastores
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -61,9 +62,12 @@ func simulate(t *testing.T, a datastoretest.Anomaly, target string, seed int) (h
 // wantAnomaly tries several seeds, because the seed decides whether a fault does the damage.
 func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
 	const seeds = 3
+	isIt := func(f harness.Finding) bool {
+		return f.Name == a.Shows && (a.KnownBug == "" || f.KnownBug.Title == a.KnownBug)
+	}
 	for seed := 1; seed <= seeds; seed++ {
 		res, dir := simulate(t, a, a.Target, seed)
-		if !slices.Contains(capsizetest.Anomalies(res), a.Shows) {
+		if !slices.ContainsFunc(res.Findings, isIt) {
 			continue
 		}
 		if !strings.Contains(logsOf(t, dir), a.Log) {
@@ -75,6 +79,7 @@ func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
 }
 
 func wantValidControl(t *testing.T, a datastoretest.Anomaly) {
+	a.Schedule = cmp.Or(a.ControlSchedule, a.Schedule)
 	if res, _ := simulate(t, a, a.Control, 1); !capsizetest.IsValidExcept(res, a.Tolerates) {
 		t.Errorf("the control has the findings %q", capsizetest.Anomalies(res))
 	}
