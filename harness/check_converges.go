@@ -10,7 +10,15 @@ import (
 
 // mustConverge reports whether [Converges] itself is promised or required. Where a stronger guarantee is, its check is enough.
 func mustConverge(info RunInfo, c Checker) bool {
-	return onlyConverges(c) || slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Converges) && Convergence(c) != nil
+	isPromised := slices.Contains(info.Promises, Converges) && !durableImpliesConverges(info)
+	isRequired := slices.Contains(info.Require.Guarantees, Converges)
+	return onlyConverges(c) || (isPromised || isRequired) && Convergence(c) != nil
+}
+
+// durableImpliesConverges reports whether a promise of [Durable] covers [Converges]. It does in a datastore of one node, which has no replica
+// that could disagree. An application may keep copies behind its one node.
+func durableImpliesConverges(info RunInfo) bool {
+	return len(info.Nodes) == 1 && info.Application == nil && slices.Contains(info.Promises, Durable)
 }
 
 // onlyConverges reports whether [Converges] is all that a checker checks.

@@ -327,6 +327,27 @@ func TestOneNodeIsNotAskedToConverge(t *testing.T) {
 	}
 }
 
+// A vendor makes both promises for a cluster of any size, and many Compose projects have one node.
+func TestOneNodeThatIsDurableNeedNotShowConvergence(t *testing.T) {
+	alone := func(test *harness.Test, about *harness.About) {
+		about.Promises = append(about.Promises, harness.Converges)
+		test.Target = oneNode{test.Target.(*server)}
+	}
+	required := func(test *harness.Test, _ *harness.About) {
+		test.Require.Guarantees = []harness.Guarantee{harness.Converges}
+	}
+
+	if run := runAgainst(t, workloads.Set(), correct, durable, alone); run.Verdict != harness.Valid {
+		t.Errorf("a correct node: %s (%s)", run.Verdict, run.Reason)
+	}
+	if run := runAgainst(t, workloads.Set(), backlog(0, 10), durable, light, shortWait, alone); run.Verdict != harness.Invalid || !run.reportsLoss() {
+		t.Errorf("a node that loses writes: %s (%s)", run.Verdict, run.Reason)
+	}
+	if run := runAgainst(t, workloads.Set(), correct, durable, alone, required); run.Verdict != harness.Unknown {
+		t.Errorf("with convergence required: %s (%s)", run.Verdict, run.Reason)
+	}
+}
+
 type oneNode struct{ *server }
 
 func (s oneNode) Nodes() []harness.Node                                       { return s.server.Nodes()[:1] }
