@@ -62,7 +62,7 @@ func declarations() []declaration {
 		{"pause", "freeze nodes, then resume them with their memory and connections intact",
 			[]string{"pause", "pause:minority", "pause:majority", "pause:leader", "pause:all", "pause:n1+n2", "pause:one:@any"},
 			orSite(orProcess(Pause)), takesArgument | takesProcess},
-		{"stall", "delay goroutines at some call sites of a simulated Go server (default: the seed chooses the sites and the delay)",
+		{"stall", "delay goroutines or threads at some call sites of a simulated server (default: the seed chooses the sites and the delay)",
 			[]string{"stall", "stall:all", "stall:leader:50ms", "stall:all:50ms@wal/wal.go:812"}, parseStall, takesArgument},
 		{"kill", "crash nodes, then restart them with their existing data; kill:all restarts the whole cluster",
 			[]string{"kill", "kill:minority", "kill:majority", "kill:leader", "kill:all", "kill:n3", "kill:one:@any"},

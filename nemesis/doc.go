@@ -13,7 +13,7 @@
 //   - Degraded links between nodes: [Slow], [Loss], [Throttle] and [Reset].
 //   - Partitions between nodes and their clients: [Clients].
 //   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk.
-//   - Faults at call sites of a simulated Go server: [Stall] and [AtSite].
+//   - Faults at call sites of a simulated server: [Stall] and [AtSite].
 //   - Resource faults: [Fill], [Hang] and [EIO] for the disk, and [Squeeze] for CPU and memory.
 //   - Clock skew: [Clock].
 //   - Membership changes: [Leave].

@@ -42,7 +42,7 @@ var lacks = map[reflect.Type]string{
 const (
 	worksWhenIsolated = "this fault needs the containers, native or virtual runtime"
 	worksOnLinuxNodes = "this fault needs the containers or native runtime"
-	simulatedServer   = `a Go server in simulation (the virtual runtime with "go run PACKAGE", etcd or NATS)`
+	simulatedServer   = "a simulated server (the virtual runtime with a real datastore or your own server)"
 )
 
 // unsupported returns the error of Supports for a fault and a reason, or nil if there is no reason.
