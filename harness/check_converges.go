@@ -10,15 +10,13 @@ import (
 
 // mustConverge reports whether [Converges] itself is promised or required. Where a stronger guarantee is, its check is enough.
 func mustConverge(info RunInfo, c Checker) bool {
-	isPromised := slices.Contains(info.Promises, Converges) && !durableImpliesConverges(info)
-	isRequired := slices.Contains(info.Require.Guarantees, Converges)
-	return onlyConverges(c) || (isPromised || isRequired) && Convergence(c) != nil
+	return onlyConverges(c) || slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), Converges) && Convergence(c) != nil
 }
 
-// durableImpliesConverges reports whether a promise of [Durable] covers [Converges]. It does in a datastore of one node, which has no replica
-// that could disagree. An application may keep copies behind its one node.
-func durableImpliesConverges(info RunInfo) bool {
-	return len(info.Nodes) == 1 && info.Application == nil && slices.Contains(info.Promises, Durable)
+// isOneDurableNode reports whether the cluster is a single node that promises [Durable]. A vendor promises [Converges] for any number of
+// nodes, and one node keeps that promise if it ends with every acknowledged write. A user who requires it wants replicas to be compared.
+func isOneDurableNode(info RunInfo) bool {
+	return len(info.Nodes) == 1 && slices.Contains(info.Promises, Durable) && !slices.Contains(info.Require.Guarantees, Converges)
 }
 
 // onlyConverges reports whether [Converges] is all that a checker checks.
@@ -80,7 +78,8 @@ func checkConvergence(ctx context.Context, rec Recorded, checker Checker, budget
 	}
 	if rec.Info.Schema != "" && lacksReplicas(rec.Info, checker) {
 		single, offers := c.(interface{ OnOneNode() Checker })
-		if !offers || rec.Info.Application == nil {
+		isEnough := rec.Info.Application != nil || isOneDurableNode(rec.Info)
+		if !offers || !isEnough {
 			return Check{Name: c.Name(), Guarantee: Converges, Reason: "convergence cannot be checked, because only one node serves clients"}, Verdict{}
 		}
 		c = single.OnOneNode()

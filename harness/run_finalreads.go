@@ -76,7 +76,8 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 	}
 
 	converges := mustConverge(r.info, r.test.Workload.Checker)
-	if r.info.Command != "" && lacksReplicas(r.info, r.test.Workload.Checker) { // a built-in target's stored runs have the repeats
+	mayOmitRepeats := r.info.Command != "" || isOneDurableNode(r.info) // the stored runs of other built-in targets have them
+	if mayOmitRepeats && lacksReplicas(r.info, r.test.Workload.Checker) {
 		converges = false
 	}
 	catchUp := r.newCatchUp()

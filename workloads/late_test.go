@@ -328,7 +328,7 @@ func TestOneNodeIsNotAskedToConverge(t *testing.T) {
 }
 
 // A vendor makes both promises for a cluster of any size, and many Compose projects have one node.
-func TestOneNodeThatIsDurableNeedNotShowConvergence(t *testing.T) {
+func TestOneDurableNodeConvergesIfItKeepsItsWrites(t *testing.T) {
 	alone := func(test *harness.Test, about *harness.About) {
 		about.Promises = append(about.Promises, harness.Converges)
 		test.Target = oneNode{test.Target.(*server)}
@@ -339,6 +339,10 @@ func TestOneNodeThatIsDurableNeedNotShowConvergence(t *testing.T) {
 
 	if run := runAgainst(t, workloads.Set(), correct, durable, alone); run.Verdict != harness.Valid {
 		t.Errorf("a correct node: %s (%s)", run.Verdict, run.Reason)
+	}
+	late := backlog(400*time.Millisecond, allWrites)
+	if run := runAgainst(t, workloads.Set(), late, durable, light, alone); run.Verdict != harness.Allowed || run.Inconclusive != "" {
+		t.Errorf("a node with stale reads: %s (%s; %s)", run.Verdict, run.Reason, run.Inconclusive)
 	}
 	if run := runAgainst(t, workloads.Set(), backlog(0, 10), durable, light, shortWait, alone); run.Verdict != harness.Invalid || !run.reportsLoss() {
 		t.Errorf("a node that loses writes: %s (%s)", run.Verdict, run.Reason)

@@ -64,7 +64,7 @@ type checker struct {
 	allowSingle bool
 }
 
-// OnOneNode returns the checker for a system that keeps its copies behind one node, as an application with a cache does.
+// OnOneNode returns the checker for a system that has one copy, or keeps its copies behind one node as an application with a cache does.
 func (c checker) OnOneNode() harness.Checker { return checker{steps: c.steps, allowSingle: true} }
 
 func (checker) Name() string { return "converges" }
