@@ -103,6 +103,39 @@ func TestAnExcludedFaultExcusesOnlyWhatItExplains(t *testing.T) {
 	}
 }
 
+func TestSeveralExcludedFaultsExplainLossesTogether(t *testing.T) {
+	info := harness.RunInfo{
+		Target: "db", Status: "done", Nodes: []string{"n1", "n2", "n3"}, Promises: []harness.Guarantee{harness.Durable},
+		Exclusions: []harness.Exclusion{{Fault: "unplug"}, {Fault: "kill", Window: 10 * time.Second}},
+	}
+	const reads = "; 90 final a null; 91 final b null"
+	for name, c := range map[string]struct{ steps, excuse, note string }{
+		"each fault loses a write": {steps: "1 write a 1; 2 unplug:all; 40 write b 2; 41 kill:all", excuse: "unplug"},
+		"the second loses both":    {steps: "1 unplug:all; 39 write a 1; 40 write b 2; 41 kill:all", excuse: "kill"},
+		"neither explains a write": {
+			steps: "1 write a 1; 2 unplug:all; 20 write b 2; 41 kill:all",
+			note:  "do not cover power loss or the kill fault, but those faults cannot explain 1 anomalous operation (the first is at index 2)",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rec := harness.Recorded{Info: info, History: timeline(t, c.steps+reads)}
+			res := harness.Judge(t.Context(), rec, workloads.Register().Checker, harness.Budget{})
+			notes := strings.Join(res.Notes, "\n")
+			if c.excuse == "" {
+				if res.Verdict != harness.Invalid || !strings.Contains(notes, c.note) {
+					t.Errorf("%s, with the notes:\n%s", res.Verdict, notes)
+				}
+				return
+			}
+
+			excluded := res.Findings[0].Excluded
+			if res.Verdict == harness.Invalid || excluded == nil || excluded.Fault != c.excuse || strings.Contains(notes, "cannot explain") {
+				t.Errorf("%s, excused by %v, with the notes:\n%s", res.Verdict, excluded, notes)
+			}
+		})
+	}
+}
+
 func TestOneUnexplainedLossAmongManyIsTheExample(t *testing.T) {
 	var writes, reads string
 	for i := range 2 * harness.MaxProofs {
