@@ -62,6 +62,7 @@ func (c *coordinator) open() (*gocql.Session, error) {
 	config.NumConns = 1
 	config.ConnectTimeout = handshakeTimeout
 	config.Timeout = requestTimeout
+	config.NextPagePrefetch = 0 // a prefetch holds a mutex while it waits for the server, which stops virtual time
 	config.SerialConsistency = gocql.Serial
 	config.DefaultTimestamp = false // otherwise capsize's own clock would assign the timestamps, and clock skew would test nothing
 	config.Authenticator = gocql.PasswordAuthenticator{Username: c.login.User, Password: c.login.Password}
