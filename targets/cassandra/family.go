@@ -20,6 +20,7 @@ const (
 	guaranteesPage = manual + "architecture/guarantees.html"
 	readRepairPage = manual + "managing/operating/read_repair.html"
 	configPage     = manual + "managing/configuration/cass_yaml_file.html"
+	storagePage    = manual + "architecture/storage-engine.html"
 )
 
 const cannotWipe = "a Cassandra node with an empty disk has to be replaced and repaired"
@@ -28,6 +29,8 @@ const cannotWipe = "a Cassandra node with an empty disk has to be replaced and r
 var (
 	clockSkew = harness.Exclusion{Fault: "clock", Source: dynamoPage}
 	powerLoss = harness.Exclusion{Fault: "unplug", Source: configPage}
+	// With periodic syncs, even a killed process loses writes, because the replay ends at the last marker in the commit log.
+	processKill = harness.Exclusion{Fault: "kill", Window: defaultSyncPeriod, Source: storagePage}
 )
 
 // A frame of version 4 has the version, flags, a stream ID, an opcode and the length of its body.
@@ -48,7 +51,7 @@ func family() *product.Family {
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable, harness.Converges, harness.ReadYourWrites, harness.MonotonicReads},
 			Source:      dynamoPage + " " + readRepairPage,
-			Exclusions:  []harness.Exclusion{clockSkew, powerLoss},
+			Exclusions:  []harness.Exclusion{clockSkew, powerLoss, processKill},
 			KnownBugs:   knownBugs(),
 			NoSnapshots: true,
 			Failover:    failover(harness.Options{phiThreshold: defaultPhiThreshold}),

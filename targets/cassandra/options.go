@@ -33,6 +33,9 @@ const (
 	defaultPhiThreshold = "8"
 )
 
+// defaultSyncPeriod is the value of commitlog_sync_period in the vendor's file.
+const defaultSyncPeriod = 10 * time.Second
+
 // presets are the keys that all settings have.
 var presets = preset.Table{
 	{Name: phiThreshold, Value: "5", Default: defaultPhiThreshold, Timeout: true}, // the lowest value that the server accepts
@@ -114,7 +117,7 @@ func config(m nodes.Member, own preset.Table) string {
 		maps.Copy(all, more)
 	}
 	if all[commitLogSync] == periodic && all[commitLogPeriod] == "" {
-		all[commitLogPeriod] = "10000ms" // as in the vendor's file; the other modes reject this key
+		all[commitLogPeriod] = fmt.Sprintf("%dms", defaultSyncPeriod.Milliseconds()) // the other modes reject this key
 	}
 
 	seeds := fmt.Sprintf("seed_provider: [{class_name: org.apache.cassandra.locator.SimpleSeedProvider, parameters: [{seeds: %q}]}]",

@@ -86,7 +86,7 @@ func (s setting) about() harness.About {
 		about.Exclusions = append(about.Exclusions, clockSkew)
 	}
 	if !s.presets.Has(commitLogSync) {
-		about.Exclusions = append(about.Exclusions, powerLoss)
+		about.Exclusions = append(about.Exclusions, powerLoss, processKill)
 	}
 	return about
 }

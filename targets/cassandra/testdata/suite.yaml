@@ -53,6 +53,19 @@ anomalies:
     flags: [--time-limit, 18s, --workload, set, --require, durable]
     shows: lost write
     log: Replaying
+  - target: cassandra
+    control: cassandra/fsync
+    schedule: "- {at: 15s, for: 1s, fault: 'kill:all'}"
+    flags: [--time-limit, 18s, --workload, set, --nodes, "1", --rate, "200", --require, durable]
+    shows: lost write
+    log: Replaying
+  # The vendor documents both losses, so together they are no violation. The table also outgrows the driver's first page of results.
+  - control: cassandra
+    schedule: |
+      - {at: 15s, for: 1s, fault: "unplug:all"}
+      - {at: 45s, for: 1s, fault: "kill:all"}
+    flags: [--time-limit, 48s, --workload, set, --nodes, "1", --rate, "200"]
+    tolerates: [lost write, vanished write, missed own write, non-monotonic read, incompatible orders]
   # The hints expire with the tombstones, and the compactions purge those.
   - target: cassandra,table.gc_grace_seconds=2,table.memtable_flush_period_in_ms=2000
     control: cassandra,table.memtable_flush_period_in_ms=2000
