@@ -11,8 +11,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// serially parses operations such as "write 2 info", "read 2", "final 1" and "cas 1 3 fail", each of which ends before the next begins.
-// Each has a process of its own, except that "again 1" is a read by the process of the previous operation.
+// serially parses operations such as "write 2 info", "add 2", "read 2", "final 1" and "cas 1 3 fail", each of which ends before the next
+// begins. Each has a process of its own, except that "again 1" is a read by the process of the previous operation.
 func serially(t *testing.T, steps string) history.History {
 	t.Helper()
 	var text strings.Builder
@@ -25,8 +25,8 @@ func serially(t *testing.T, steps string) history.History {
 
 		var invocation, completion string
 		switch words[0] {
-		case "write":
-			invocation, completion = "write "+words[1], "ok write"
+		case "write", "add":
+			invocation, completion = words[0]+" "+words[1], "ok "+words[0]
 		case "cas":
 			invocation, completion = fmt.Sprintf("cas [%s %s]", words[1], words[2]), "ok cas"
 		case "final":
@@ -39,6 +39,8 @@ func serially(t *testing.T, steps string) history.History {
 			completion = "info " + words[0] + " : timeout"
 		case "fail":
 			completion = "fail cas unmet"
+		case "refused":
+			completion = "fail " + words[0] + " : no primary"
 		}
 		fmt.Fprintf(&text, "%d invoke %s\n%d %s\n", process, invocation, process, completion)
 	}
@@ -96,6 +98,70 @@ func TestARolledBackWriteThatWasReadIsADirtyRead(t *testing.T) {
 				t.Errorf("it breaks %q, want %q", got, c.broken)
 			}
 		})
+	}
+}
+
+func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
+	const dirty = "add 1; add 30 info; read 31; "
+	for name, c := range map[string]struct {
+		steps, anomalies  string
+		durable, definite harness.Validity
+	}{
+		"the count goes down":        {dirty + "read 1; final 1", "dirty read", harness.Valid, harness.Valid},
+		"later reads look too low":   {dirty + "add 40; read 41; add 50; final 91", "dirty read", harness.Valid, harness.Valid},
+		"beside a refused increment": {dirty + "add 7 refused; add 40; final 41", "dirty read", harness.Valid, harness.Valid},
+		"a smaller one survives":     {dirty + "add 4 info; add 40; final 45", "dirty read", harness.Valid, harness.Valid},
+		"and a real stale read":      {dirty + "add 40; read 1; final 41", "dirty read, stale read", harness.Valid, harness.Valid},
+		"a replica lags":             {dirty + "read 1; final 31", "count going down", harness.Valid, harness.Valid},
+		"another increment is lost":  {dirty + "add 40; add 5; final 71", "lost increment", harness.Invalid, harness.Valid},
+		"an equal one may be lost":   {dirty + "add 30; final 31", "lost increment", harness.Valid, harness.Valid},
+		"it was acknowledged":        {"add 1; add 30; read 31; add 40; final 41", "lost increment", harness.Invalid, harness.Valid},
+		"it was refused":             {"add 1; add 2 info; add 30 refused; read 31; final 31", "aborted read, phantom increment", harness.Valid, harness.Invalid},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := check(t, checkerOf(t, "counter"), serially(t, c.steps).Pairs)
+			var anomalies []string
+			for _, a := range v.Anomalies {
+				anomalies = append(anomalies, a.Name)
+			}
+
+			if got := strings.Join(anomalies, ", "); got != c.anomalies {
+				t.Errorf("found %q, want %q", got, c.anomalies)
+			}
+			if v.Weaker[harness.Durable] != c.durable || v.Weaker[harness.DefiniteErrors] != c.definite {
+				t.Errorf("the weaker guarantees are %v", v.Weaker)
+			}
+		})
+	}
+}
+
+// A replica that has any subset of the increments can return the same sum as one that has an indeterminate increment.
+func TestIncrementsThatArriveInAnyOrderAreNoDirtyReads(t *testing.T) {
+	for seed := range uint64(200) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		var steps []string
+		var applied []int
+		total := 0
+		for amount := 1; amount <= 6; amount++ {
+			isIndeterminate := rng.IntN(3) == 0
+			steps = append(steps, fmt.Sprintf("add %d%s", amount, map[bool]string{true: " info"}[isIndeterminate]))
+			if !isIndeterminate || rng.IntN(2) == 0 {
+				applied = append(applied, amount)
+				total += amount
+			}
+
+			seen := 0
+			for _, n := range applied {
+				seen += n * min(rng.IntN(4), 1)
+			}
+			steps = append(steps, fmt.Sprint("read ", seen))
+		}
+
+		text := fmt.Sprintf("%s; final %d", strings.Join(steps, "; "), total)
+		v := check(t, checkerOf(t, "counter"), serially(t, text).Pairs)
+		if slices.ContainsFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Name == "dirty read" }) {
+			t.Errorf("seed %d: a dirty read in %s", seed, text)
+		}
 	}
 }
 

@@ -14,7 +14,9 @@ const recountOps = 5_000_000
 // the rest again until that is legal. Leaving out never makes a legal history illegal, so each flaw has a proof of its own.
 func (r *run) recount(ctx context.Context, w *worker, key int) {
 	res, ops := &r.results[key], r.keys.operations(key)
+	dirty := r.rolledBackCounts(ctx, w, key, ops)
 	w.key = -1 // its encoder gets other operations
+	res.flaws = append(slices.DeleteFunc(res.flaws, func(f flaw) bool { return f.isSymptomOf(dirty) }), dirty...)
 	for fresh, left := res.flaws, recountOps; len(fresh) > 0 && left > 0; left -= len(ops) {
 		before := len(ops)
 		for _, f := range fresh {

@@ -64,19 +64,7 @@ func (r *run) provenByDirtyRead(ctx context.Context, key int, g harness.Guarante
 		return false
 	}
 
-	v := r.view(r.workers[0], key, true)
-	clean := *v.object
-	clean.Ops = nil
-	var positions []int32
-	for i, op := range v.object.Ops {
-		if _, isDirty := slices.BinarySearch(r.found[at].Wrong, v.pair(int32(i)).Index); !isDirty {
-			clean.Ops = append(clean.Ops, op)
-			positions = append(positions, int32(i))
-		}
-	}
-	rest := v
-	rest.object = &clean
-	rest.pair = func(i int32) *history.Pair { return v.pair(positions[i]) }
+	rest := r.view(r.workers[0], key, true).without(r.found[at].Wrong)
 	if r.decideAgain(ctx, &rest, rest.oldReads()) != linear.Legal {
 		return false
 	}
@@ -189,8 +177,10 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 		if audited || !v.someFailed() {
 			return harness.Valid
 		}
+		dirty := r.results[key].wrongAs(DirtyRead) // each is known to be legal without the failed writes
+		v = v.without(dirty)
 		unsure := r.decideAgain(ctx, &v, v.oldReads())
-		v = r.view(w, key, false)
+		v = r.view(w, key, false).without(dirty)
 		switch certain := r.decideAgain(ctx, &v, v.oldReads()); {
 		case certain == linear.Legal:
 			return harness.Valid
@@ -210,6 +200,24 @@ func (r *run) view(w *worker, key int, all bool) view {
 	w.read(r.keys, key, all)
 	pair := func(i int32) *history.Pair { return &r.keys.pairs[r.keys.position(key, int(w.at[i]))] }
 	return view{r.spec, w.fast, &w.object, w.model, pair, r.results[key].lost()}
+}
+
+// without returns the view without some operations, given by Index in increasing order.
+func (v view) without(indexes []int) view {
+	object := *v.object
+	object.Ops = nil
+	var positions []int32
+	for i, op := range v.object.Ops {
+		if _, isOmitted := slices.BinarySearch(indexes, v.pair(int32(i)).Index); !isOmitted {
+			object.Ops = append(object.Ops, op)
+			positions = append(positions, int32(i))
+		}
+	}
+
+	rest := v
+	rest.object = &object
+	rest.pair = func(i int32) *history.Pair { return v.pair(positions[i]) }
+	return rest
 }
 
 var validity = map[linear.Answer]harness.Validity{linear.Legal: harness.Valid, linear.Illegal: harness.Invalid}
@@ -339,9 +347,12 @@ func (r *run) liars(ctx context.Context, s *shrinker, key int, ops []Operation) 
 }
 
 // lost returns the acknowledged writes of a key that are gone in the end, by Index.
-func (res *result) lost() (all []int) {
+func (res *result) lost() []int { return res.wrongAs(LostWrite, LostDelete) }
+
+// wrongAs returns the operations of a key that show one of some anomalies, by Index in increasing order.
+func (res *result) wrongAs(names ...string) (all []int) {
 	for _, f := range res.flaws {
-		if f.name == LostWrite || f.name == LostDelete {
+		if slices.Contains(names, f.name) {
 			all = append(all, f.wrong...)
 		}
 	}
