@@ -59,7 +59,11 @@ func missedText(f harness.Finding, phrases phrasebook) string {
 	if gap := wrong.CallMS - *missed.ReturnMS; gap > 0 && hasTimes(f) {
 		later = span(gap) + " later"
 	}
-	return fmt.Sprintf("%s, but %s %s", describe(missed), later, describe(wrong))
+	text := fmt.Sprintf("%s, but %s %s", describe(missed), later, describe(wrong))
+	if missed.Routed { // otherwise it begins with the name of a node
+		return upper(text)
+	}
+	return text
 }
 
 // isMissed reports whether the wrong operation of a finding missed the effect of op.

@@ -30,6 +30,9 @@ func TestARoutedResponseIsNotAttributedToTheNode(t *testing.T) {
 			if found := attribution.FindString(text); (found == "") != routed || strings.Contains(text, "a client of n3") != routed {
 				t.Errorf("%s, routed %t: found %q in:\n%s", name, routed, found, clip(out.String(), 3000))
 			}
+			if name == "terminal" && routed && !strings.Contains(text, "The cluster returned 12") {
+				t.Errorf("the explanation does not begin with a capital letter:\n%s", out.String())
+			}
 		}
 	}
 }
