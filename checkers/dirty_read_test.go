@@ -102,21 +102,28 @@ func TestARolledBackWriteThatWasReadIsADirtyRead(t *testing.T) {
 }
 
 func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
-	const dirty = "add 1; add 30 info; read 31; "
+	const (
+		dirty   = "add 1; add 30 info; read 31; "
+		refused = "add 10 refused; "
+		aborted = "aborted read"
+	)
 	for name, c := range map[string]struct {
-		steps, anomalies  string
-		durable, definite harness.Validity
+		steps, anomalies string
+		broken           harness.Guarantee
 	}{
-		"the count goes down":        {dirty + "read 1; final 1", "dirty read", harness.Valid, harness.Valid},
-		"later reads look too low":   {dirty + "add 40; read 41; add 50; final 91", "dirty read", harness.Valid, harness.Valid},
-		"beside a refused increment": {dirty + "add 7 refused; add 40; final 41", "dirty read", harness.Valid, harness.Valid},
-		"a smaller one survives":     {dirty + "add 4 info; add 40; final 45", "dirty read", harness.Valid, harness.Valid},
-		"and a real stale read":      {dirty + "add 40; read 1; final 41", "dirty read, stale read", harness.Valid, harness.Valid},
-		"a replica lags":             {dirty + "read 1; final 31", "count going down", harness.Valid, harness.Valid},
-		"another increment is lost":  {dirty + "add 40; add 5; final 71", "lost increment", harness.Invalid, harness.Valid},
-		"an equal one may be lost":   {dirty + "add 30; final 31", "lost increment", harness.Valid, harness.Valid},
-		"it was acknowledged":        {"add 1; add 30; read 31; add 40; final 41", "lost increment", harness.Invalid, harness.Valid},
-		"it was refused":             {"add 1; add 2 info; add 30 refused; read 31; final 31", "aborted read, phantom increment", harness.Valid, harness.Invalid},
+		"the count goes down":        {dirty + "read 1; final 1", "dirty read", ""},
+		"later reads look too low":   {dirty + "add 40; read 41; add 50; final 91", "dirty read", ""},
+		"beside a refused increment": {refused + dirty + "add 40; final 41", "dirty read", ""},
+		"a smaller one survives":     {dirty + "add 4 info; add 40; final 45", "dirty read", ""},
+		"and a real stale read":      {dirty + "add 40; read 1; final 41", "dirty read, stale read", ""},
+		"a replica lags":             {dirty + "read 1; final 31", "count going down", ""},
+		"a refused one fits":         {refused + "add 30 info; read 30; add 40 info; read 40; final 40", "non-linearizable", ""},
+		"the old primary continues":  {refused + "add 20; add 30 info; read 30; final 20", "count going down, non-linearizable", ""},
+		"an equal one may be lost":   {dirty + "add 30; final 31", "lost increment", ""},
+		"another increment is lost":  {dirty + "add 40; add 5; final 71", "lost increment", harness.Durable},
+		"it was acknowledged":        {"add 1; add 30; read 31; add 40; final 41", "lost increment", harness.Durable},
+		"it was refused":             {refused + "add 2 info; read 10; final 10", aborted + ", phantom increment", harness.DefiniteErrors},
+		"an old state fits":          {refused + "add 20; add 30 info; final 30", aborted + ", non-linearizable", harness.DefiniteErrors},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := check(t, checkerOf(t, "counter"), serially(t, c.steps).Pairs)
@@ -124,14 +131,46 @@ func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
 			for _, a := range v.Anomalies {
 				anomalies = append(anomalies, a.Name)
 			}
-
 			if got := strings.Join(anomalies, ", "); got != c.anomalies {
 				t.Errorf("found %q, want %q", got, c.anomalies)
 			}
-			if v.Weaker[harness.Durable] != c.durable || v.Weaker[harness.DefiniteErrors] != c.definite {
-				t.Errorf("the weaker guarantees are %v", v.Weaker)
+
+			for _, g := range []harness.Guarantee{harness.Durable, harness.DefiniteErrors} {
+				want := harness.Valid
+				if g == c.broken {
+					want = harness.Invalid
+				}
+				if v.Weaker[g] != want {
+					t.Errorf("%s is %s, want %s", g, v.Weaker[g], want)
+				}
 			}
 		})
+	}
+}
+
+// The old primary applies and serves increments that time out. They are rolled back, and no refused increment takes effect.
+func TestTheCounterOfADeposedPrimaryIsDurableAndHasDefiniteErrors(t *testing.T) {
+	const majority, minority = 0, 1
+	for seed := range uint64(200) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		var steps []string
+		var count [2]int
+		for amount := 1; amount <= 7; amount++ {
+			side := rng.IntN(2)
+			outcome := map[int]string{minority: " info"}[side]
+			if rng.IntN(4) == 0 {
+				outcome = " refused"
+			} else {
+				count[side] += amount
+			}
+			steps = append(steps, fmt.Sprintf("add %d%s", amount, outcome), fmt.Sprint("read ", count[rng.IntN(2)]))
+		}
+
+		text := fmt.Sprintf("%s; final %d", strings.Join(steps, "; "), count[majority])
+		v := check(t, checkerOf(t, "counter"), serially(t, text).Pairs)
+		if v.Validity != harness.Valid && (v.Weaker[harness.Durable] != harness.Valid || v.Weaker[harness.DefiniteErrors] != harness.Valid) {
+			t.Errorf("seed %d: %v in %s", seed, v.Weaker, text)
+		}
 	}
 }
 

@@ -111,3 +111,53 @@ func (f flaw) isSymptomOf(causes []flaw) bool {
 	}
 	return slices.ContainsFunc(f.example.ops, isWrong)
 }
+
+// rollbacksExplain reports whether each final read of a counter is legal on its own, and each other read is an old state with some
+// indeterminate increments. Reads that contradict each other are then no evidence against a failed increment: the indeterminate ones may
+// have come and gone, and a failed one may fit by chance.
+func (r *run) rollbacksExplain(ctx context.Context, v *view) bool {
+	if r.spec.fast != counters || !slices.ContainsFunc(v.object.Ops, func(op linear.Op) bool { return op.Pending() }) {
+		return false
+	}
+	for i, op := range v.object.Ops {
+		if !op.Observes() {
+			continue
+		}
+		alone := v.onDeposedPrimary(int32(i))
+		if r.keys.isFinal(v.pair(int32(i))) { // many sums fit some old state, so the evidence is mostly in these reads
+			alone = v.only(int32(i), op.Call)
+		}
+		if r.decideAgain(ctx, v, alone) != linear.Legal {
+			return false
+		}
+	}
+	return true
+}
+
+// onDeposedPrimary returns the history with one read, which may have seen any old state. The indeterminate writes before it may have been
+// applied to that state, without the writes that were acknowledged meanwhile.
+func (v *view) onDeposedPrimary(read int32) *linear.Object {
+	o := v.only(read, -1)
+	end := o.Ops[0].Return // of the read, which is invoked first
+	var early, rest []linear.Op
+	for _, op := range o.Ops {
+		if op.Pending() && op.Call < end {
+			early = append(early, op)
+		} else {
+			rest = append(rest, op)
+		}
+	}
+
+	shift := int64(len(early))
+	for i := range early {
+		early[i].Call = int64(i)
+	}
+	for i := range rest {
+		rest[i].Call += shift
+		if !rest[i].Pending() {
+			rest[i].Return += shift
+		}
+	}
+	o.Ops = append(early, rest...)
+	return o
+}

@@ -64,7 +64,19 @@ func (r *run) provenByDirtyRead(ctx context.Context, key int, g harness.Guarante
 		return false
 	}
 
-	rest := r.view(r.workers[0], key, true).without(r.found[at].Wrong)
+	v := r.view(r.workers[0], key, true)
+	clean := *v.object
+	clean.Ops = nil
+	var positions []int32
+	for i, op := range v.object.Ops {
+		if _, isDirty := slices.BinarySearch(r.found[at].Wrong, v.pair(int32(i)).Index); !isDirty {
+			clean.Ops = append(clean.Ops, op)
+			positions = append(positions, int32(i))
+		}
+	}
+	rest := v
+	rest.object = &clean
+	rest.pair = func(i int32) *history.Pair { return v.pair(positions[i]) }
 	if r.decideAgain(ctx, &rest, rest.oldReads()) != linear.Legal {
 		return false
 	}
@@ -177,12 +189,10 @@ func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) 
 		if audited || !v.someFailed() {
 			return harness.Valid
 		}
-		dirty := r.results[key].wrongAs(DirtyRead) // each is known to be legal without the failed writes
-		v = v.without(dirty)
 		unsure := r.decideAgain(ctx, &v, v.oldReads())
-		v = r.view(w, key, false).without(dirty)
+		v = r.view(w, key, false)
 		switch certain := r.decideAgain(ctx, &v, v.oldReads()); {
-		case certain == linear.Legal:
+		case certain == linear.Legal, r.rollbacksExplain(ctx, &v):
 			return harness.Valid
 		case certain == linear.Illegal && unsure == linear.Legal:
 			return harness.Invalid
@@ -200,24 +210,6 @@ func (r *run) view(w *worker, key int, all bool) view {
 	w.read(r.keys, key, all)
 	pair := func(i int32) *history.Pair { return &r.keys.pairs[r.keys.position(key, int(w.at[i]))] }
 	return view{r.spec, w.fast, &w.object, w.model, pair, r.results[key].lost()}
-}
-
-// without returns the view without some operations, given by Index in increasing order.
-func (v view) without(indexes []int) view {
-	object := *v.object
-	object.Ops = nil
-	var positions []int32
-	for i, op := range v.object.Ops {
-		if _, isOmitted := slices.BinarySearch(indexes, v.pair(int32(i)).Index); !isOmitted {
-			object.Ops = append(object.Ops, op)
-			positions = append(positions, int32(i))
-		}
-	}
-
-	rest := v
-	rest.object = &object
-	rest.pair = func(i int32) *history.Pair { return v.pair(positions[i]) }
-	return rest
 }
 
 var validity = map[linear.Answer]harness.Validity{linear.Legal: harness.Valid, linear.Illegal: harness.Invalid}
@@ -347,12 +339,9 @@ func (r *run) liars(ctx context.Context, s *shrinker, key int, ops []Operation) 
 }
 
 // lost returns the acknowledged writes of a key that are gone in the end, by Index.
-func (res *result) lost() []int { return res.wrongAs(LostWrite, LostDelete) }
-
-// wrongAs returns the operations of a key that show one of some anomalies, by Index in increasing order.
-func (res *result) wrongAs(names ...string) (all []int) {
+func (res *result) lost() (all []int) {
 	for _, f := range res.flaws {
-		if slices.Contains(names, f.name) {
+		if f.name == LostWrite || f.name == LostDelete {
 			all = append(all, f.wrong...)
 		}
 	}
