@@ -141,7 +141,10 @@ func stackOf(f harness.Finding, width, most int) string {
 
 	lines := strings.Split(f.Log, "\n")
 	shown := min(len(lines), most, maxStack)
-	if f.Guarantee == harness.StaysUp && nodelog.Marker(lines[0]) == "" {
+	if from, to := nodelog.FatalTrace(lines); from < to {
+		lines = nodelog.Tail(lines[from:to], to-from)
+		shown = min(len(lines), nodelog.StackLines)
+	} else if f.Guarantee == harness.StaysUp && nodelog.Marker(lines[0]) == "" {
 		lines = nodelog.Tail(lines, shown)
 		shown = min(len(lines), nodelog.StackLines)
 	}

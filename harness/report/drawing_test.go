@@ -31,3 +31,13 @@ func TestTheStackOfACrashShowsJavasException(t *testing.T) {
 		t.Errorf("got:\n%s", got)
 	}
 }
+
+func TestTheStackOfACrashShowsAFatalJavaErrorInsteadOfLaterLines(t *testing.T) {
+	want := "[2026-01-01 00:00:24,161] ERROR Encountered fatal fault\njava.lang.IllegalStateException: no store\n"
+	log := want + strings.Repeat("\tat org.example.Server.start(Server.java:40)\n", 40) +
+		strings.Repeat("[2026-01-01 00:00:24,169] INFO Starting a thread\n", 40)
+	want += "  at org.example.Server.start(Server.java:40)\n  ...\n"
+	if got := stackOf(harness.Finding{Guarantee: harness.StaysUp, Log: harness.Excerpt(log)}, 80, 4); got != want {
+		t.Errorf("got:\n%s", got)
+	}
+}

@@ -22,6 +22,9 @@ func endingOf(lines []string) []string {
 	if from == to {
 		from, to = FatalLines(lines)
 	}
+	if from == to {
+		from, to = FatalTrace(lines)
+	}
 	tail = traceStart(lines, tail)
 	to = min(to, tail, from+EndingLines)
 	if from >= to {

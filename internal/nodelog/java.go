@@ -22,6 +22,7 @@ var (
 	jdkFrame   = regexp.MustCompile(`^\s+at (?:java|jdk|sun)\.`)
 	javaHeader = regexp.MustCompile(`\b(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable)(?::|\s*$)`)
 	javaCause  = regexp.MustCompile(`^\s*(?:Caused by|Suppressed): `)
+	saysFatal  = regexp.MustCompile(`(?i)(?:^|\s)fatal\s`)
 )
 
 // Tail returns the last n lines of a log, in which Java's stack traces have only a few frames. If those lines begin inside a trace, the
@@ -49,6 +50,24 @@ func JavaException(lines []string) string {
 		return strings.TrimSpace(trace[0])
 	}
 	return ""
+}
+
+// FatalTrace returns the range of the last error that calls itself fatal, with its Java stack trace. It is empty if there is none. SLF4J
+// has no level for such errors, and the other threads keep logging until the JVM halts.
+func FatalTrace(lines []string) (from, to int) {
+	for i, line := range slices.Backward(lines) {
+		if !saysFatal.MatchString(line) || LevelOf(line) != Error {
+			continue
+		}
+		end := i + 1
+		for end < len(lines) && traceStart(lines, end) <= i+1 {
+			end++
+		}
+		if slices.ContainsFunc(lines[i:end], javaFrame.MatchString) {
+			return i, end
+		}
+	}
+	return 0, 0
 }
 
 // withFewFrames keeps two frames of each exception: the innermost, and the first outside the JDK, which identifies a crash.

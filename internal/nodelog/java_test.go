@@ -64,6 +64,26 @@ func TestAnEarlierJavaExceptionIsNotTakenForTheCause(t *testing.T) {
 	}
 }
 
+func TestAFatalJavaErrorPrecedesTheLinesOfOtherThreads(t *testing.T) {
+	ending := slices.Repeat([]string{"[2026-01-01 00:00:24,169] INFO Starting a thread"}, 3*EndingLines)
+	for message, isCause := range map[string]bool{
+		"ERROR Encountered fatal fault: the store failed": true,
+		"ERROR Fatal error during startup":                true,
+		"ERROR Cannot handle a request":                   false,
+		"ERROR Ignoring a non-fatal error":                false,
+		"WARN A fatal error occurred on another node":     false,
+	} {
+		line := "[2026-01-01 00:00:24,161] " + message
+		got := Explain(line + "\n" + javaTrace(30) + strings.Join(ending, "\n"))
+
+		cause := strings.Join(got[:len(got)-EndingLines], "\n")
+		hasChain := strings.HasPrefix(cause, line+"\nException in thread") && strings.Contains(cause, "Caused by: java.io.IOException")
+		if hasChain != isCause || !slices.Equal(got[len(got)-EndingLines:], ending[:EndingLines]) || strings.Contains(cause, "INFO") {
+			t.Errorf("%s:\n%s", message, strings.Join(got, "\n"))
+		}
+	}
+}
+
 func TestOtherStacksAreNotShortened(t *testing.T) {
 	lines := slices.Repeat([]string{"    at open (/app/store.js:7:3)", "\t/app/store.go:7 +0x1d", `  File "store.py", line 7, in open`}, 4)
 	if got := Tail(lines, 9); !slices.Equal(got, lines[3:]) {
