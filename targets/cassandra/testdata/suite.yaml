@@ -37,9 +37,11 @@ anomalies:
     flags: [--time-limit, 4s, --workload, register, --keys, "20"]
     shows: lost write
     quick: true
+  # Two writes must each be on only one replica while two reads run. Without latency between the nodes, few runs have such a moment.
   - target: cassandra
     control: cassandra/serial
-    flags: [--time-limit, 6s, --nemesis, none, --workload, set, --keys, "1", --rate, "200", --concurrency, 4n, --require, linearizable]
+    schedule: "- {at: 0s, for: 5s, fault: 'slow:all:20ms'}"
+    flags: [--time-limit, 6s, --workload, set, --keys, "1", --rate, "200", --concurrency, 4n, --require, linearizable]
     shows: incompatible orders
   - target: cassandra/one
     control: cassandra
