@@ -9,7 +9,9 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -117,6 +119,8 @@ func (b *bridge) serveHarness(ctx context.Context, conn net.Conn) {
 	switch lines.Text() {
 	case Clock:
 		_, _ = fmt.Fprintln(conn, time.Now().UnixMilli())
+	case Unlinked:
+		_, _ = fmt.Fprintln(conn, strings.Join(b.unlinked(), ","))
 	case Attach:
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -130,6 +134,16 @@ func (b *bridge) serveHarness(ctx context.Context, conn net.Conn) {
 			b.deliver(lines.Bytes())
 		}
 	}
+}
+
+func (b *bridge) unlinked() (peers []string) {
+	for peer, l := range b.links {
+		if !l.hasConnected.Load() {
+			peers = append(peers, peer)
+		}
+	}
+	slices.Sort(peers)
+	return peers
 }
 
 // attach sends the lines for the harness through conn from now on, until ctx ends.

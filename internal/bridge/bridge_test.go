@@ -70,3 +70,36 @@ func TestMessagesOfPeersWaitForInitialization(t *testing.T) {
 		wantLines(t, "the program", b.inbox, "from n2\n")
 	})
 }
+
+func TestABridgeNamesThePeersThatItHasNeverReached(t *testing.T) {
+	b := newBridge("n1", []string{"n1", "n2", "n3"})
+	ask := func() string {
+		harness, harnessEnd := net.Pipe()
+		defer func() { _ = harness.Close() }()
+		go b.serveHarness(t.Context(), harnessEnd)
+		_, _ = fmt.Fprintln(harness, Unlinked)
+		lines := Lines(harness, 0)
+		lines.Scan()
+		return lines.Text()
+	}
+	if got := ask(); got != "n2,n3" {
+		t.Errorf("at first: %q, want n2,n3", got)
+	}
+
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	b.links["n2"].address = listener.Addr().String()
+	go b.links["n2"].run(t.Context())
+	peer, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = peer.Close() }()
+	Lines(peer, 0).Scan() // the first heartbeat
+	if got := ask(); got != "n3" {
+		t.Errorf("after a connection to n2: %q, want n3", got)
+	}
+}

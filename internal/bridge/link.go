@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"sync/atomic"
 	"time"
 )
 
@@ -22,17 +23,19 @@ const (
 type link struct {
 	address string
 	outbox  *Queue // drops messages when it is full, like a congested network
+
+	hasConnected atomic.Bool
 }
 
 // run keeps the link connected until ctx ends. Messages wait for the first connection, since nodes do not start at the same
 // moment. Later, they are lost while there is no connection.
 func (l *link) run(ctx context.Context) {
-	for first := true; ; first = false {
+	for {
 		conn := l.connect(ctx)
 		if conn == nil {
 			return
 		}
-		if !first {
+		if l.hasConnected.Swap(true) {
 			l.outbox.take()
 		}
 		l.carry(ctx, conn)

@@ -24,6 +24,8 @@ const (
 	Attach = "attach"
 	// Clock asks for the node's wall clock, in milliseconds since the epoch.
 	Clock = "clock"
+	// Unlinked asks for the comma-separated names of the other nodes to which the bridge has never been connected.
+	Unlinked = "unlinked"
 )
 
 // The tags of the lines that a bridge writes to the harness. The first line is TagNew or TagRunning alone.

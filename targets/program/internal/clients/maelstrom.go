@@ -57,7 +57,7 @@ func (cl *Clients) maelstromSpec(network *maelstrom.Network, refuse func(error))
 			return cl.newMaelstromClient(network.NewClient(n.Name())), nil
 		},
 		Ready: func(ctx context.Context, n *nodes.Node) error {
-			_, _ = n.Keep(Maelstrom, func() (io.Closer, error) { return network.Connect(n.Name(), n.Port(bridge.Port)), nil })
+			session, _ := n.Keep(Maelstrom, func() (io.Closer, error) { return network.Connect(n.Name(), n.Port(bridge.Port)), nil })
 			c := cl.newMaelstromClient(network.NewClient(n.Name()))
 			defer func() { _ = c.Close() }()
 
@@ -75,6 +75,8 @@ func (cl *Clients) maelstromSpec(network *maelstrom.Network, refuse func(error))
 			case errors.Is(err, context.DeadlineExceeded):
 				request, _ := c.LastExchange()
 				return fmt.Errorf("%s: %w", request, err)
+			case err == nil:
+				return session.(*maelstrom.Session).CheckLinks(ctx, n.Port(bridge.Port))
 			}
 			return err
 		},

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -27,6 +28,8 @@ type Session struct {
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 	setup   []Body // the messages that the current program has yet to accept; used by one connection at a time
+
+	wasLinked atomic.Bool // see CheckLinks
 
 	mu      sync.Mutex
 	outbox  *bridge.Queue // of the current connection; nil if there is none
@@ -185,23 +188,51 @@ func grid(nodes []string) map[string][]string {
 	return neighbors
 }
 
+// CheckLinks returns an error until the node has been connected to every other node. Messages wait for a link's first connection, so a
+// partition that began earlier would only delay them. A restart does not undo this, because a partition may last beyond it.
+func (s *Session) CheckLinks(ctx context.Context, dial Dialer) error {
+	if s.wasLinked.Load() {
+		return nil
+	}
+	peers, err := askBridge(ctx, dial, bridge.Unlinked)
+	if err != nil {
+		return err
+	}
+	if peers != "" {
+		return fmt.Errorf("%s has not connected to %s yet", s.node, peers)
+	}
+	s.wasLinked.Store(true)
+	return nil
+}
+
 // Clock returns the wall clock of a node, as its bridge sees it.
 func Clock(ctx context.Context, dial Dialer) (time.Time, error) {
-	conn, err := dial(ctx)
+	response, err := askBridge(ctx, dial, bridge.Clock)
 	if err != nil {
 		return time.Time{}, err
 	}
-	defer func() { _ = conn.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-
-	if _, err := fmt.Fprintln(conn, bridge.Clock); err != nil {
-		return time.Time{}, err
-	}
-	lines := bridge.Lines(conn, 0)
-	lines.Scan()
-	ms, err := strconv.ParseInt(lines.Text(), 10, 64)
+	ms, err := strconv.ParseInt(response, 10, 64)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("the node did not report its time: %w", err)
 	}
 	return time.UnixMilli(ms), nil
+}
+
+// askBridge sends one line to a bridge, and returns its response.
+func askBridge(ctx context.Context, dial Dialer, request string) (string, error) {
+	conn, err := dial(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+
+	if _, err := fmt.Fprintln(conn, request); err != nil {
+		return "", err
+	}
+	lines := bridge.Lines(conn, 0)
+	if !lines.Scan() {
+		return "", fmt.Errorf("the node's bridge did not respond to %q", request)
+	}
+	return lines.Text(), nil
 }
