@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -29,8 +30,11 @@ func (d *deployment) prepareClocks(ctx context.Context) error {
 		return errors.Join(n.place.Agent.ShiftClock(ctx, clock.Shift{Offset: 1}), n.place.Agent.ShiftClock(ctx, clock.Shift{}))
 	}); err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		d.cannotShift = advice.Error{Err: fmt.Errorf("cannot skew clocks on this host: %s", first),
-			Do: "set kernel.yama.ptrace_scope below 3, and boot the kernel without proc_mem.force_override"}
+		failure := advice.Error{Err: fmt.Errorf("cannot skew clocks on this host: %s", first)}
+		if scope, _ := os.ReadFile("/proc/sys/kernel/yama/ptrace_scope"); strings.TrimSpace(string(scope)) == "3" {
+			failure.Do = "allow ptrace: set kernel.yama.ptrace_scope below 3, and reboot"
+		}
+		d.cannotShift = failure
 	}
 	return nil
 }

@@ -11,6 +11,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // The state in the patch has one byte that says where the values in force are, room for two sets of them, and a mark.
@@ -38,6 +40,7 @@ type patch struct {
 
 // vdso is that of one process.
 type vdso struct {
+	pid    int
 	memory *os.File
 	start  int64
 	image  []byte
@@ -50,17 +53,33 @@ func change(pid int, values []byte) error {
 		return err
 	}
 	defer func() { _ = v.memory.Close() }()
+	return v.change(values)
+}
+
+func (v *vdso) change(values []byte) error {
 	state := bytes.Index(v.image, []byte(mark)) - markAt
 	switch {
 	case state < 0 && values == nil:
 		return nil
 	case state < 0:
-		return v.install(pid, values)
+		return v.install(values)
 	case values == nil:
 		values = Shift{}.values(time.Now())
 	}
 	other := firstSet + secondSet - v.image[state]
-	return errors.Join(v.write(state+int(other), values), v.write(state, []byte{other}))
+	update := func(write func(at int, data []byte) error) error {
+		if err := write(state+int(other), values); err != nil {
+			return err
+		}
+		return write(state, []byte{other})
+	}
+
+	// Stopping a process interrupts its system calls, and fails if it is frozen. Some kernels let only a tracer write to read-only pages,
+	// though: see the boot option proc_mem.force_override.
+	if update(v.write) == nil {
+		return nil
+	}
+	return whileStopped(v.pid, func([]uint64) error { return update(v.poke) })
 }
 
 // open returns nil for a process that has no vDSO, such as one that is ending.
@@ -70,7 +89,7 @@ func open(pid int) (*vdso, error) {
 	if err != nil || !found {
 		return nil, err
 	}
-	var v vdso
+	v := vdso{pid: pid}
 	var end int64
 	if _, err := fmt.Sscanf(string(before[bytes.LastIndexByte(before, '\n')+1:]), "%x-%x", &v.start, &end); err != nil {
 		return nil, err
@@ -90,8 +109,14 @@ func (v *vdso) write(at int, data []byte) error {
 	return err
 }
 
+// poke writes as a tracer, so the process must be stopped.
+func (v *vdso) poke(at int, data []byte) error {
+	_, err := unix.PtracePokeData(v.pid, uintptr(v.start)+uintptr(at), data)
+	return err
+}
+
 // install copies the patch into the vDSO, and makes the functions jump there.
-func (v *vdso) install(pid int, values []byte) error {
+func (v *vdso) install(values []byte) error {
 	file, err := elf.NewFile(bytes.NewReader(v.image))
 	if err != nil {
 		return err
@@ -119,7 +144,7 @@ func (v *vdso) install(pid int, values []byte) error {
 			copy(p.code[p.original:], slices.Concat(v.image[at:at+n], jump(free+p.original+n, at+n)))
 		}
 	}
-	return whileStopped(pid, func(counters []uint64) error { return v.redirect(free, p.code, jumps, counters) })
+	return whileStopped(v.pid, func(counters []uint64) error { return v.redirect(free, p.code, jumps, counters) })
 }
 
 // redirect writes the code and the jumps to it, unless one of the program counters is in the middle of a jump.
@@ -130,11 +155,11 @@ func (v *vdso) redirect(free int, code []byte, jumps map[int][]byte, counters []
 			return errBusy
 		}
 	}
-	if err := v.write(free, code); err != nil {
+	if err := v.poke(free, code); err != nil {
 		return err
 	}
 	for at, jump := range jumps {
-		if err := v.write(at, jump); err != nil {
+		if err := v.poke(at, jump); err != nil {
 			return err
 		}
 	}

@@ -32,7 +32,21 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func TestTheClockOfABusyProgram(t *testing.T) {
+func TestTheClockOfABusyProgram(t *testing.T) { testChanges(t, change) }
+
+// A kernel with CONFIG_PROC_MEM_FORCE_PTRACE refuses to write to the vDSO through /proc.
+func TestTheClockChangesIfOnlyATracerMayWrite(t *testing.T) {
+	testChanges(t, func(pid int, values []byte) error {
+		v, err := open(pid)
+		if err != nil {
+			return err
+		}
+		_ = v.memory.Close()
+		return v.change(values)
+	})
+}
+
+func testChanges(t *testing.T, change func(pid int, values []byte) error) {
 	began := time.Now()
 	program := exec.CommandContext(t.Context(), os.Args[0])
 	program.Env, program.Stderr = []string{asProgram + "=1"}, os.Stderr
