@@ -4,6 +4,8 @@ package supervisor
 
 import (
 	"cmp"
+	"debug/elf"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
@@ -59,7 +61,7 @@ var checked = sync.OnceValue(func() error {
 	}.Tryf("use %s, or %s", remedy.Set("runtime", "native"), remedy.UseLinux())
 })
 
-// checkHost runs a shell in a root directory of its own.
+// checkHost runs a program in a root directory of its own. It brings that program along, because a container may not even have a shell.
 func checkHost() {
 	const root = "/sys" // it exists everywhere, and no program needs it here
 
@@ -68,14 +70,43 @@ func checkHost() {
 	for _, dir := range hub.Hidden {
 		must(os.Mkdir(root+dir, 0o755), "create a directory")
 	}
+	const program = hub.Tmp + "/exit"
+	must(os.WriteFile(root+program, exitProgram(), 0o755), "create a program")
 
 	memory := new(wire.Memory)
 	memory.Now = kernel.Epoch.UnixNano()
-	memory.Input.Put(NewProgram([]string{"/bin/sh", "-c", ":"}, nil).Frame())
+	memory.Input.Put(NewProgram([]string{program}, nil).Frame())
 
 	runAlone(sandbox{root: root}, memory, &cache{fd: -1}, false, func(succeeded bool, _ []wire.Frame) {
 		if !succeeded {
-			fail(errors.New("a supervised shell has failed"))
+			fail(errors.New("a supervised program has failed"))
 		}
 	})
+}
+
+// exitProgram returns a static executable that only exits with 0.
+func exitProgram() []byte {
+	const base = 0x400000
+	code := []byte{
+		0x31, 0xff, // xor edi, edi
+		0xb8, unix.SYS_EXIT_GROUP, 0, 0, 0, // mov eax, SYS_EXIT_GROUP
+		0x0f, 0x05, // syscall
+	}
+
+	var headers struct {
+		File    elf.Header64
+		Segment elf.Prog64
+	}
+	fileSize, segmentSize := binary.Size(headers.File), binary.Size(headers.Segment)
+	codeOffset := uint64(fileSize + segmentSize)
+	size := codeOffset + uint64(len(code))
+	headers.File = elf.Header64{
+		Ident: [elf.EI_NIDENT]byte{0x7f, 'E', 'L', 'F', byte(elf.ELFCLASS64), byte(elf.ELFDATA2LSB), byte(elf.EV_CURRENT)},
+		Type:  uint16(elf.ET_EXEC), Machine: uint16(elf.EM_X86_64), Version: uint32(elf.EV_CURRENT), Entry: base + codeOffset,
+		Ehsize: uint16(fileSize), Phoff: uint64(fileSize), Phentsize: uint16(segmentSize), Phnum: 1,
+	}
+	headers.Segment = elf.Prog64{Type: uint32(elf.PT_LOAD), Flags: uint32(elf.PF_R | elf.PF_X), Vaddr: base, Filesz: size, Memsz: size}
+
+	program, _ := binary.Append(nil, binary.LittleEndian, headers) // their size is fixed
+	return append(program, code...)
 }
