@@ -202,11 +202,37 @@ func (q *Queue) open(c *queued) bool {
 	case len(c.erred) > 0, len(c.repeats) > 0, c.Bug != "":
 		return true
 	}
-	runs := q.runs
+	return q.runs == 0 || c.newSeed()-c.first < q.seedsOf(c)
+}
+
+// seedsOf returns how many new seeds a cell gets on all shards together, if the queue has a limit.
+func (q *Queue) seedsOf(c *queued) uint64 {
 	if c.Supplements != "" {
-		runs = (runs + rarely - 1) / rarely
+		return uint64(q.runs+rarely-1) / rarely
 	}
-	return runs == 0 || c.newSeed()-c.first < uint64(runs)
+	return uint64(q.runs)
+}
+
+// RunsLeft returns how many more runs the queue will hand out if none errs and each known bug is found at once. It returns 0 if the queue
+// has no limit.
+func (q *Queue) RunsLeft() (left int) {
+	for _, c := range q.cells {
+		switch {
+		case q.runs == 0 || !q.open(c):
+		case c.Runs > 0:
+			left += c.Runs - len(c.tries)
+		case c.Bug != "":
+			left++
+		default:
+			left += len(c.repeats)
+			for seed := c.newSeed(); seed-c.first < q.seedsOf(c); seed++ {
+				if c.owns(seed) {
+					left++
+				}
+			}
+		}
+	}
+	return left
 }
 
 func compare(a, b *queued) int {

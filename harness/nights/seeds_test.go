@@ -25,7 +25,12 @@ func TestShardsDivideTheSeedsOfASwarm(t *testing.T) {
 	for _, shards := range []int{2, 3, 4, 8} {
 		var all []uint64
 		for shard := 1; shard <= shards; shard++ {
-			own := seedsOf(NewQueue([]Cell{{Name: "db", Swarm: true, Seed: 7, Shard: shard, Shards: shards}}, nil, "1", runs), "1")
+			q := NewQueue([]Cell{{Name: "db", Swarm: true, Seed: 7, Shard: shard, Shards: shards}}, nil, "1", runs)
+			planned := q.RunsLeft()
+			own := seedsOf(q, "1")
+			if planned != len(own) {
+				t.Errorf("shard %d/%d planned %d runs, but had %d", shard, shards, planned, len(own))
+			}
 			plain := len(slices.DeleteFunc(slices.Clone(own), func(seed uint64) bool { return seed%4 != 0 }))
 			if len(own) < runs/shards-1 || plain == 0 || plain > len(own)/2 {
 				t.Errorf("shard %d/%d has %d seeds, and %d of them are multiples of 4", shard, shards, len(own), plain)
@@ -51,6 +56,9 @@ func TestANightFirstRepeatsKnownFailuresAndThenTriesNewSeeds(t *testing.T) {
 		t.Errorf("got the seeds %v, want %v", got, want)
 	}
 	resumed := append(history, run("2", "db", 6, harness.Valid), run("2", "db", 10, harness.Valid))
+	if limited, unlimited := NewQueue(cells, resumed, "2", 3).RunsLeft(), NewQueue(cells, resumed, "2", 0).RunsLeft(); limited != 3 || unlimited != 0 {
+		t.Errorf("after an interrupt, %d runs are left, and %d without a limit", limited, unlimited)
+	}
 	if got, want := seedsOf(NewQueue(cells, resumed, "2", 3), "2"), []uint64{3, 11, 12}; !slices.Equal(got, want) {
 		t.Errorf("after an interrupt, got the seeds %v, want %v", got, want)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -147,9 +148,23 @@ func allowedRows(failures []nights.Failure, most int) []listRow {
 func runRows(runs []nights.Run) []listRow {
 	var rows []listRow
 	for _, r := range runs {
-		rows = append(rows, listRow{clean(cmp.Or(r.Bug, r.Cell), 200), sentence(r.What), reportIn(r.Folder)})
+		rows = append(rows, listRow{clean(cmp.Or(r.Bug, r.Cell), 200), reasonText(r.What), reportIn(r.Folder)})
 	}
 	return rows
+}
+
+// reasonText returns the reason of a run for use in a paragraph. Each labelled line of an error becomes a sentence of its own.
+func reasonText(reason string) string {
+	var sentences []string
+	for _, section := range remedy.Stored(reason, nil).Sections() {
+		text := strings.ReplaceAll(section.Text.String(), "\\\n", "\n") // a command is on one line here
+		text = strings.TrimSuffix(sentence(text), ".")
+		if section.Label != "" {
+			text = upper(string(section.Label)) + ": " + text
+		}
+		sentences = append(sentences, text)
+	}
+	return strings.Join(sentences, ". ")
 }
 
 // refusedRows has a row for each reason, without its advice.
@@ -190,7 +205,7 @@ func reasonRows(n nights.Night, reasons []nights.Reason) []listRow {
 				tests = append(tests, test)
 			}
 		}
-		what := fmt.Sprintf("%s (seed %d; tests: %s)", sentence(r.What), r.Seed, harness.Listed(tests, 5))
+		what := fmt.Sprintf("%s (seed %d; tests: %s)", reasonText(r.What), r.Seed, harness.Listed(tests, 5))
 		rows = append(rows, listRow{name, what, reportIn(r.Folder)})
 	}
 	return rows

@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
@@ -283,6 +284,22 @@ func TestTheLinesThatAcceptAFailureAreReadBackExactly(t *testing.T) {
 		var plan struct{ Accept map[string]string }
 		if err := yaml.Load([]byte(lines), &plan); err != nil || plan.Accept[key] != key || strings.ContainsAny(lines, "\x1b\u202e") {
 			t.Errorf("%q became %q: %v", key, lines, err)
+		}
+	}
+}
+
+func TestANightKeepsThePartsOfAnErrorApart(t *testing.T) {
+	failure := advice.Error{Err: errors.New("the check has failed"), Why: "it needs ptrace", Do: "use runtime: native"}
+	line := nights.Run{Night: "tonight", Cell: "kv", Target: "kv", Verdict: harness.Error, What: failure.Error()}
+	night := nights.Judge(nights.State{Name: "tonight"}, []nights.Run{line})
+
+	var text, markdown strings.Builder
+	if err := errors.Join(NightText(&text, night, "nightly.html", TextOptions{}), NightMarkdown(&markdown, night)); err != nil {
+		t.Fatal(err)
+	}
+	for _, form := range []string{text.String(), markdown.String()} {
+		if !strings.Contains(strings.Join(strings.Fields(form), " "), "the check has failed. Why: it needs ptrace. Do: use runtime: native") {
+			t.Error(form)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func printReasons(p *printer, reasons []nights.Reason) {
 			p.line(fmt.Sprintf("  and %d more", len(reasons)-mostListed))
 			break
 		}
-		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s (seed %d)", harness.Counted(r.Runs, "run"), sentence(r.What), r.Seed))
+		p.paragraph("  ", 2, p.style.plain, fmt.Sprintf("No verdict in %s: %s (seed %d)", harness.Counted(r.Runs, "run"), reasonText(r.What), r.Seed))
 		if r.Command != "" {
 			p.pasted("", recordedCommand(r.Command))
 		}

@@ -113,7 +113,9 @@ func (s *soFar) progress(o runner.BatchOptions, now time.Time) runner.Progress {
 	runs := s.counts.Total()
 	p := runner.Progress{Done: harness.Counted(runs, "run"), Found: "no violation yet"}
 	if o.Runs > 0 {
-		p.Done, p.Share = fmt.Sprintf("%s of %s", harness.Number(runs), harness.Counted(o.Runs, "run")), float64(runs)/float64(o.Runs)
+		planned := max(o.Runs, runs) // a nightly run repeats a run that erred
+		p.Done = fmt.Sprintf("%s of %s", harness.Number(runs), harness.Counted(planned, "run"))
+		p.Share = float64(runs) / float64(planned)
 	}
 	if s.counts.Violations > 0 {
 		p.Found = harness.Counted(s.counts.Violations, "violation")
@@ -126,7 +128,8 @@ func (s *soFar) progress(o runner.BatchOptions, now time.Time) runner.Progress {
 		all := s.last.Sub(s.began) / time.Duration(runs) * time.Duration(max(o.Runs-runs, 0))
 		left, known = max(all-now.Sub(s.last), 0), true
 	}
-	if !o.Until.IsZero() {
+	// With a number of runs, the budget is only an upper bound, which may be far off.
+	if !o.Until.IsZero() && (known || o.Runs == 0) {
 		if limit := max(o.Until.Sub(now), 0); !known || limit < left {
 			left, known = limit, true
 		}

@@ -29,7 +29,8 @@ func TestProgressText(t *testing.T) {
 			runner.BatchOptions{Runs: 2, Until: now.Add(5 * time.Second)}},
 		"1 of 2 runs · no violation yet · 7 s left": {
 			&soFar{began: now.Add(-13 * time.Second), last: now.Add(-3 * time.Second), counts: one}, runner.BatchOptions{Runs: 2}},
-		"7 runs · no violation yet": {&soFar{counts: runcount.Counts{Valid: 7}, began: now}, runner.BatchOptions{}},
+		"0 of 1 run · no violation yet": {&soFar{began: now}, runner.BatchOptions{Runs: 1, Until: now.Add(4 * time.Hour)}},
+		"7 runs · no violation yet":     {&soFar{counts: runcount.Counts{Valid: 7}, began: now}, runner.BatchOptions{}},
 	} {
 		if got := c.soFar.progress(c.o, now).String(); got != want {
 			t.Errorf("%q, expected %q", got, want)

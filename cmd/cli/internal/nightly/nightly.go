@@ -60,7 +60,7 @@ func Run(ctx context.Context, r *runner.Runner, cases []Test, o Options) (judged
 	var failed error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	options := runner.BatchOptions{Out: n.path(nightdir.RunsDir), Jobs: o.Jobs, Until: n.resumed.Add(n.Budget - n.before)}
+	options := runner.BatchOptions{Out: n.path(nightdir.RunsDir), Jobs: o.Jobs, Runs: n.queue.RunsLeft(), Until: n.resumed.Add(n.Budget - n.before)}
 	err = r.Batch(ctx, options, n.next, func(e pool.Result) {
 		if err := n.end(e); err != nil && failed == nil {
 			failed = err
