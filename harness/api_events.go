@@ -15,7 +15,7 @@ type Event struct {
 	Term uint64        `json:"term,omitempty"`   // of NodeLeads: the term of the leader, where it is known
 	Text string        `json:"text,omitempty"`   // how the process ended: "exit status 2"; of Noticed, what happened
 	Log  string        `json:"log,omitempty"`    // what the node wrote about it: see [Excerpt]
-	For  time.Duration `json:"for_ns,omitempty"` // of Stalled and NodeLags: how long
+	For  time.Duration `json:"for_ns,omitempty"` // of Stalled, NodeLags and ReplicasRepaired: how long
 	// Index is of NodeApplied and NodeRemoved: an entry of the replicated log. Hash is of all that the node has applied up to there.
 	Index uint64 `json:"index,omitempty"`
 	Hash  string `json:"hash,omitempty"`
@@ -88,6 +88,9 @@ const (
 	WritesDeferred EventKind = "writes-deferred"
 	// ReplicasInSync says which other nodes had all of the node's acknowledged writes when it lost power, according to that node.
 	ReplicasInSync EventKind = "in-sync"
+	// ReplicasRepaired means that capsize has made the replicas agree, as an operator would with a repair. Text says how. For is how
+	// long they had been seen to differ, or 0 if they were not compared.
+	ReplicasRepaired EventKind = "repaired"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -95,7 +98,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync:
+		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

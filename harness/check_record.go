@@ -132,6 +132,8 @@ type RunInfo struct {
 	LeftOut Omissions `json:"left_out,omitempty"`
 	// FinalRepeats is how often the final reads were repeated because the server had not caught up.
 	FinalRepeats int `json:"final_repeats,omitempty"`
+	// CaughtUp is when the cluster first reported after the load that every replica had caught up. It is 0 if it never did, or cannot tell.
+	CaughtUp time.Duration `json:"caught_up_ns,omitempty"`
 	// FinalAdaptive is true if the final reads chose their calls from the responses: see [Observer].
 	FinalAdaptive bool `json:"final_adaptive,omitempty"`
 	// FinalCutShort is true if the deadline of the final reads passed before all of them had been made.

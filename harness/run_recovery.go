@@ -59,6 +59,9 @@ func (r *run) settle(ctx context.Context) {
 		return
 	}
 	r.info.Recovered = true
+	if r.info.CaughtUp == 0 && r.reportsRecovery() {
+		r.info.CaughtUp = time.Since(r.info.Origin)
+	}
 }
 
 // testRecovery resumes the load until the cluster serves its clients as it did before, or until the deadline. It makes the workload's own

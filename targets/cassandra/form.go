@@ -25,7 +25,7 @@ func (r ring) form(ctx context.Context, c *nodes.Cluster) error {
 		{all, r.checkPeers},
 		{first, r.createKeyspace},
 		{first, r.createTable},
-		{first, func(ctx context.Context, _ *nodes.Node) error { return r.repair(ctx, c) }},
+		{first, func(ctx context.Context, _ *nodes.Node) error { return r.readFromAll(ctx, c) }},
 		{all, r.warmUp},
 		{first, r.noteDefaults},
 	}

@@ -37,6 +37,7 @@ var javaFlags = []string{
 	"-XX:-UsePerfData", "-XX:-UseDynamicNumberOfCompilerThreads", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
 	"-Dcassandra.memtable_row_overhead_computation_step=100", // by default, each start measures the size of 100,000 rows
 	"-Dchronicle.analytics.disable=true",                     // the telemetry of a library
+	"-Dcassandra.enable_nodelocal_queries=true",              // see nodeLocal
 	"-Djava.net.preferIPv4Stack=true", "-Dio.netty.tryReflectionSetAccessible=true", "-Dcassandra-foreground=yes",
 	"-Dcassandra.storagedir=" + datastore.Data, "-Dcassandra.config=file://" + configFile, "-Dlogback.configurationFile=" + logbackFile,
 }

@@ -3,7 +3,6 @@ package cassandra
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -37,9 +36,6 @@ type ring struct {
 	access   nodes.Access
 	levelFor func(harness.Workload) gocql.Consistency
 }
-
-// repairTimeout allows for a read of all data through every node.
-const repairTimeout = 30 * time.Second
 
 func (r ring) spec() nodes.Spec {
 	return nodes.Spec{
@@ -96,16 +92,4 @@ func (r ring) clock(ctx context.Context, n *nodes.Node) (time.Time, error) {
 
 func (r ring) version(ctx context.Context, n *nodes.Node) (name, version string, err error) {
 	return r.coordinatorOn(n, observer).release(ctx)
-}
-
-// repair reads all data at ALL, so that read repair updates every replica. Hints are best effort, and Cassandra promises convergence only
-// with a repair. Every node coordinates such a read, which shows that it knows all replicas to be up.
-func (r ring) repair(ctx context.Context, c *nodes.Cluster) error {
-	query := "SELECT value FROM " + r.keyspace().qualify(tableOf(c.Workload()))
-	for _, n := range c.Members() {
-		if _, err := selectColumn[int64](ctx, r.coordinatorOn(n, observer), gocql.All, query); err != nil {
-			return fmt.Errorf("%s cannot read from all replicas: %w", n.Name(), err)
-		}
-	}
-	return nil
 }

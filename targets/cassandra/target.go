@@ -52,6 +52,7 @@ func (s setting) layout() datastore.Layout {
 			own := ring{access: nodes.Access{Port: port}, levelFor: func(harness.Workload) gocql.Consistency { return s.level }}
 			spec.Form = own.form
 			spec.Dial = own.dial
+			spec.Current = own.repairUnlessConverging
 		},
 	}
 }

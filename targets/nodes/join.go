@@ -226,6 +226,12 @@ func (c *Cluster) ReportOmitted(text string) {
 	c.env.Event(harness.Event{Kind: harness.StepOmitted, Text: printable(text)})
 }
 
+// ReportRepair records that Spec.Current has made the replicas agree, instead of finding that they did. The text says how. differedFor is
+// how long they had been seen to differ, or 0 if they were not compared.
+func (c *Cluster) ReportRepair(text string, differedFor time.Duration) {
+	c.env.Event(harness.Event{Kind: harness.ReplicasRepaired, Text: text, For: differedFor})
+}
+
 // Note adds a remark about the node to the run's report.
 func (n *Node) Note(text string) {
 	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: text})
