@@ -16,8 +16,9 @@ type GroupClient interface {
 	AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error)
 	// JoinGroup makes the client a new member that consumes these logs. It first leaves the group if it is a member.
 	JoinGroup(ctx context.Context, keys []string) error
-	// PollGroup returns up to limit further records of one of the member's logs, each as [offset, value]. If there are none, as during a
-	// rebalance, it returns none after a short wait. After an error, the member must not pass over any record.
+	// PollGroup returns up to limit further records of one of the member's logs, each as [offset, value]. If there are none, it returns
+	// none after a short wait. If a rebalance outlasts that wait, its error wraps harness.ErrAborted. After an error, the member must not pass
+	// over any record.
 	PollGroup(ctx context.Context, limit int) (key string, records [][2]int64, err error)
 	// Commit sets the group's offset in a log to next, which follows the records of the latest poll. It must fail if the member has lost the
 	// log since that poll, and then wraps harness.ErrAborted.

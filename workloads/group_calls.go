@@ -81,6 +81,10 @@ func anyList(keys []string) []any {
 
 func (m *groupMember) observe(call harness.Call, completion history.Op) {
 	m.commit = nil
+	if call.F == logs.Poll && completion.Aborted {
+		m.failures = 0 // leaving the group would only begin another rebalance
+		return
+	}
 	if completion.Type != history.OK {
 		m.failures++
 		// After an indeterminate call, the harness replaces the client.

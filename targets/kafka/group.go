@@ -16,9 +16,12 @@ const (
 	groupName = "capsize"
 	// sessionTimeout is the shortest that a broker allows by default. It also limits how long a rebalance waits for a member.
 	sessionTimeout = 6 * time.Second
-	rebalanceWait  = 200 * time.Millisecond // for one poll, which then returns no records
+	rebalanceWait  = 200 * time.Millisecond // for one poll, which then returns errRebalancing
 	leaveTimeout   = 500 * time.Millisecond
 )
+
+// errRebalancing tells a poll that had to wait from one that found no records. An isolated member would otherwise seem to be served.
+var errRebalancing = fmt.Errorf("%w: the group is rebalancing", harness.ErrAborted)
 
 // member is a client's membership in the consumer group, with the classic protocol, which every release supports.
 type member struct {
@@ -64,7 +67,7 @@ func (c *Client) leaveGroup(ctx context.Context) {
 	_, _ = request.RequestWith(ctx, m.coordinator) // otherwise the session expires
 }
 
-// PollGroup sends a heartbeat, and fetches from one of the member's partitions. It returns no records during a rebalance.
+// PollGroup sends a heartbeat, and fetches from one of the member's partitions.
 func (c *Client) PollGroup(ctx context.Context, limit int) (key string, records [][2]int64, err error) {
 	m := c.member
 	if m == nil {
@@ -141,7 +144,7 @@ func (c *Client) rejoin(ctx context.Context, m *member) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-time.After(rebalanceWait):
-		return nil
+		return errRebalancing
 	case <-r.done:
 	}
 	m.rebalancing = nil

@@ -25,7 +25,7 @@ func wantPolled(t *testing.T, c *Client, want ...int64) {
 	var got []int64
 	for len(got) == 0 {
 		_, records, err := c.PollGroup(t.Context(), 2)
-		if err != nil {
+		if err != nil && !errors.Is(err, errRebalancing) {
 			t.Fatal(err)
 		}
 		for _, record := range records {
@@ -92,5 +92,12 @@ func TestEachPartitionIsAssignedToOneMemberAndMoves(t *testing.T) {
 		if len(before[name]) != 1 || len(after[name]) != 1 || slices.Equal(before[name], after[name]) {
 			t.Errorf("%s belongs to %q, and then to %q", name, before[name], after[name])
 		}
+	}
+}
+
+func TestAPollThatWaitsForARebalanceIsNotServed(t *testing.T) {
+	c := &Client{member: &member{rebalancing: &rebalance{done: make(chan struct{})}}}
+	if _, _, err := c.PollGroup(t.Context(), 1); !errors.Is(err, harness.ErrAborted) {
+		t.Errorf("got %v, want an aborted poll", err)
 	}
 }
