@@ -26,6 +26,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/targets"
 )
 
 // This file reads the gallery's pages as a visitor sees them, and derives what they must say from the results.json of each run. It uses
@@ -110,7 +111,8 @@ var trialOfColumn = map[string]string{
 	"search": "a simulated swarm", "hung disk": "a hung disk", "partial partition": "a partial partition",
 }
 
-const vendorTrial = "the vendor's timeouts"
+// These runs repeat the partition.
+const vendorTrial, idleTrial = "the vendor's timeouts", "no load after the heal"
 
 func (r *storedRun) violates() bool {
 	return slices.ContainsFunc(r.results.Findings, func(f harness.Finding) bool {
@@ -131,7 +133,7 @@ func (r *storedRun) promisesAll() bool {
 // shownRow is a row of a page's table.
 type shownRow struct {
 	*storedRow
-	verdict string                // without its qualification
+	verdict string
 	cells   map[string]*html.Node // by the title of their column
 }
 
@@ -178,7 +180,8 @@ func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
 			}
 			p.checkLinks()
 			p.checkPicture()
-			p.checkSentences()
+			p.checkMap()
+			p.checkChoice()
 		})
 	}
 }
@@ -190,11 +193,12 @@ func readGalleryPage(t *testing.T, name string, c storedComparison) *galleryPage
 		t.Fatal(err)
 	}
 
-	titles := find(find(find(p.root, "thead", "")[0], "tr", "")[1], "th", "")[1:]
-	for _, summary := range find(find(p.root, "table", "settings")[0], "summary", "") {
+	table := find(p.root, "table", "settings")[0]
+	titles := find(find(table, "tr", "")[1], "th", "")[1:]
+	for _, summary := range find(table, "summary", "") {
 		header := summary.Parent.Parent
 		at := slices.IndexFunc(c.Targets, func(row *storedRow) bool { return row.Target == textOf(summary) })
-		verdict, _, _ := strings.Cut(textOf(find(header, "small", "")[0]), " (")
+		verdict := find(header, "small", "")[0].FirstChild.Data
 		row := shownRow{storedRow: c.Targets[at], verdict: verdict, cells: map[string]*html.Node{}}
 		for i, cell := range find(header.Parent, "td", "") {
 			row.cells[textOf(titles[i])] = cell
@@ -273,7 +277,7 @@ func wantedCell(row *storedRow, column string) string {
 
 	switch {
 	case violations > 0:
-		return fmt.Sprintf(`^✗ .* in %d of %s($|; no writes)`, violations, harness.Counted(violations+passes, "run"))
+		return fmt.Sprintf(`^✗ .* in %d of %s($| no writes)`, violations, harness.Counted(violations+passes, "run"))
 	case passes == 0 && column == "search":
 		return `^(– not needed|– not tested|\? inconclusive)`
 	case passes == 0 && !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Trial == trialOfColumn[column] }):
@@ -318,27 +322,31 @@ func (p *galleryPage) checkVerdict(row shownRow, marks string, everyRun []harnes
 		isByDesign := func(f harness.Finding) bool { return f.Breaks(needs.Guarantees) != "" && !f.Promised } // a bug is declared instead
 		return r.Target == row.Target && slices.ContainsFunc(r.Findings, isByDesign)
 	})
-	countsLosses := regexp.MustCompile(`^✗ lost [^ ]*\d`) // a lost update is another anomaly
-	lostWrites := false
-	for column := range trialOfColumn {
-		lostWrites = lostWrites || row.cells[column] != nil && countsLosses.MatchString(textOf(row.cells[column]))
-	}
 
-	want, reason := "Correct", "its marks are "+marks
+	want, reason := "correct", "its marks are "+marks
 	switch {
-	case lostWrites:
-		want = "Lost writes"
-	case strings.Contains(marks, "✗"):
-		want = "Incorrect results"
+	case slices.ContainsFunc(row.Runs, (*storedRun).violates), declaresViolation(row.Target, needs):
+		want = "violated"
 	case counterexample >= 0:
-		want = "Known violation"
+		want = "violated"
 		reason = "its target needs an entry in KnownViolations for " + everyRun[counterexample].Dir
 	case strings.Contains(marks, "○"):
-		want = "Kept, but not promised"
+		want = "unpromised"
 	}
 	if row.verdict != want {
 		p.Errorf("%s is shown as %q, want %q: %s", row.Target, row.verdict, want, reason)
 	}
+}
+
+func declaresViolation(name string, needs harness.Needs) bool {
+	all := targets.All()
+	at := slices.IndexFunc(all, func(t harness.Target) bool { return t.Name() == name })
+	for g := range harness.AboutOf(all[at]).KnownViolations {
+		if (&harness.Finding{Guarantee: g}).Breaks(needs.Guarantees) != "" {
+			return true
+		}
+	}
+	return false
 }
 
 // checkOutage checks that an outage is that of the median partition. One with a remark is about the clients' time without a response.
@@ -346,7 +354,7 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	var outages []float64
 	for _, run := range row.Runs {
 		if run.Trial == "" && run.isConclusive() {
-			outages = append(outages, outageDuring(run.results.Faults[0]))
+			outages = append(outages, outageIn(run.results))
 		}
 	}
 	slices.Sort(outages)
@@ -366,21 +374,31 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	}
 }
 
-// outageDuring returns the milliseconds without any write on the majority side, or an average node's downtime if that is 2 s longer.
-func outageDuring(f harness.FaultResult) float64 {
+// outageIn returns the milliseconds without any write on the majority side, or an average node's downtime if that is 2 s longer.
+func outageIn(r harness.Results) float64 {
+	f := r.Faults[0]
 	if f.OthersWriteMS == nil {
 		return math.Inf(1)
 	}
+	outage := *f.OthersWriteMS
+	if f.Served.Outage != nil { // it leaves out the gaps between requests
+		outage = f.Served.Outage.LengthMS
+	}
+
+	fractions := []*float64{f.Served.Writes.Others}
+	if r.Workload != "consumer-group" { // its members try no reads during a rebalance, so that fraction is not one of the whole fault
+		fractions = append(fractions, f.Served.Reads.Others)
+	}
 	downtime := 0.0
-	for _, served := range []*float64{f.Served.Reads.Others, f.Served.Writes.Others} {
+	for _, served := range fractions {
 		if served != nil {
 			downtime = max(downtime, (1-*served)*(*f.EndMS-f.StartMS))
 		}
 	}
-	if downtime > *f.OthersWriteMS+2000 {
+	if downtime > outage+2000 {
 		return downtime
 	}
-	return *f.OthersWriteMS
+	return outage
 }
 
 var (
@@ -446,7 +464,7 @@ func (p *galleryPage) pageOf(run *storedRun) string {
 	return page.String()
 }
 
-// checkPicture checks that each row is in the picture with its verdict, and with the percentages of the run that it links to.
+// checkPicture checks that each row is in the picture, with the percentages of the run that it links to.
 func (p *galleryPage) checkPicture() {
 	drawn := map[string]*html.Node{}
 	for _, row := range find(p.root, "div", "row")[1:] {
@@ -454,8 +472,8 @@ func (p *galleryPage) checkPicture() {
 	}
 	for _, row := range p.rows {
 		picture := drawn[row.Target]
-		if picture == nil || !strings.HasPrefix(textOf(find(picture, "small", "")[0]), row.verdict) {
-			p.Errorf("%s is not in the picture as %q", row.Target, row.verdict)
+		if picture == nil {
+			p.Errorf("%s is not in the picture", row.Target)
 			continue
 		}
 
@@ -480,85 +498,100 @@ func (p *galleryPage) checkPicture() {
 	}
 }
 
-// checkSentences checks that the headline, the sentence about each product and the recommendations follow from the table.
-func (p *galleryPage) checkSentences() {
-	isInTime := func(row shownRow) bool {
-		ms := millisecondsIn(row.metric("write outage"))
-		return !math.IsInf(ms, 1) && (p.MaxOutageMS == 0 || ms <= p.MaxOutageMS)
+// checkMap checks that each setting is on the map once, in the row that its findings call for, and with the outage of the table.
+func (p *galleryPage) checkMap() {
+	entries := map[string]*html.Node{}
+	for _, entry := range find(find(p.root, "table", "map")[0], "div", "entry") {
+		entries[textOf(find(entry, "a", "")[0])] = entry
 	}
-	headline := textOf(find(p.root, "h1", "")[0])
-	sentences := find(p.root, "p", "choice")
+	if len(entries) != len(p.rows) {
+		p.Fatalf("the map has %d of %d settings", len(entries), len(p.rows))
+	}
+
+	for _, row := range p.rows {
+		entry := entries[row.Target]
+		links := find(entry, "a", "")
+		evidence := row.run(runOf(links[0]))
+		if evidence == nil {
+			p.Fatalf("%s does not link to one of its runs", row.Target)
+		}
+		outage := row.metric("write outage")
+		if strings.HasPrefix(outage, ">") {
+			outage = "until healed"
+		}
+		if textOf(links[1]) != outage {
+			p.Errorf("%s has an outage of %q on the map, and of %q in the table", row.Target, textOf(links[1]), outage)
+		}
+
+		want := harmIn(row.Runs...)
+		if harmIn(evidence) != want {
+			p.Errorf("%s links to a run that is not %s", row.Target, want)
+		}
+		if want == "consistent" && strings.Contains(p.footnotesOf(entry), "In an earlier test, it returned") {
+			want = "stale"
+		}
+		if got := attribute(entry.Parent.Parent, "class"); got != want {
+			p.Errorf("%s is placed as %s, want %s", row.Target, got, want)
+		}
+	}
+}
+
+// harmIn returns the class of the map's row for the partitions among some runs.
+func harmIn(runs ...*storedRun) string {
+	harm := "consistent"
+	for _, run := range runs {
+		for _, f := range run.results.Findings {
+			switch {
+			case !slices.Contains([]string{"", vendorTrial, idleTrial}, run.Trial):
+			case f.Breaks([]harness.Guarantee{harness.Durable}) != "":
+				return "lost"
+			default:
+				harm = "stale"
+			}
+		}
+	}
+	return harm
+}
+
+func (p *galleryPage) footnotesOf(entry *html.Node) (text string) {
+	for _, marker := range find(entry, "sup", "") {
+		for digits := range strings.SplitSeq(textOf(marker), ",") {
+			number, _ := strconv.Atoi(digits)
+			text += textOf(find(find(p.root, "ol", "footnotes")[0], "li", "")[number-1])
+		}
+	}
+	return text
+}
+
+// checkChoice checks that the headline and the recommendations follow from the table.
+func (p *galleryPage) checkChoice() {
 	var recommended []string
-	var chosen []shownRow
-	for i, settings := range p.products() {
-		sentence := textOf(sentences[i])
-		p.checkCitations(sentences[i], settings)
-
-		correct := slices.DeleteFunc(slices.Clone(settings), func(row shownRow) bool { return row.verdict != "Correct" })
-		if len(correct) == 0 {
-			if strings.Contains(strings.Replace(sentence, "No setting was correct", "", 1), "was correct") {
-				p.Errorf("no setting is correct, but the page says: %s", sentence)
-			}
+	for _, settings := range p.products() {
+		cheapest := slices.IndexFunc(settings, func(row shownRow) bool {
+			ms := millisecondsIn(row.metric("write outage"))
+			return row.verdict == "correct" && !math.IsInf(ms, 1) && (p.MaxOutageMS == 0 || ms <= p.MaxOutageMS)
+		})
+		if cheapest < 0 || len(settings[cheapest].Search.Passed) < 30 {
 			continue
 		}
-		cheapest := correct[max(slices.IndexFunc(correct, isInTime), 0)]
-		if !strings.HasPrefix(sentence, cheapest.Target+" gave up ") || !strings.Contains(sentence, "takes "+cheapest.metric("write latency")) {
-			p.Errorf("the cheapest correct setting is %s, but the page says: %s", cheapest.Target, sentence)
-		}
-		if !isInTime(cheapest) {
-			continue
-		}
-
-		chosen = append(chosen, cheapest)
-		if len(cheapest.Search.Passed) >= 30 {
-			recommended = append(recommended, cheapest.Target+" recommended")
-			if cheapest.Search.Image == "" {
-				p.Errorf("%s is recommended, but its search did not simulate its image", cheapest.Target)
-			}
+		row := settings[cheapest]
+		recommended = append(recommended, row.Target)
+		if row.Search.Image == "" {
+			p.Errorf("%s is recommended, but its search did not simulate its image", row.Target)
 		}
 	}
-	p.checkHeadline(headline, chosen)
 
 	var shown []string
 	for _, title := range find(p.root, "h3", "") {
 		if strings.HasSuffix(textOf(title), " recommended") {
-			shown = append(shown, textOf(title))
+			shown = append(shown, title.FirstChild.Data)
 		}
 	}
-	if !slices.Equal(shown, recommended) || len(recommended) == 0 && strings.Contains(headline, "choose") {
+	headline := textOf(find(p.root, "h1", "")[0])
+	_, choice, _ := strings.Cut(strings.ToLower(headline), "choose ")
+	named := regexp.MustCompile(`, | or `).Split(strings.TrimSuffix(choice, "."), -1)
+	if !slices.Equal(shown, recommended) || !slices.Equal(named, recommended) {
 		p.Errorf("the page has %q under the headline %q, want %q", shown, headline, recommended)
-	}
-}
-
-// checkHeadline checks that the headline calls exactly the chosen settings correct, each with its own outage.
-func (p *galleryPage) checkHeadline(headline string, chosen []shownRow) {
-	var names, outages []string
-	for _, row := range chosen {
-		names = append(names, row.Target)
-		outages = append(outages, row.metric("write outage"))
-	}
-
-	unqualified := regexp.MustCompile(` \([^)]*\)`).ReplaceAllString(headline, "")
-	claim := regexp.MustCompile(`^[^,]*, (?:choose )?(.*?)(?:: it|: they)? (?:was|were) correct, with (?:a write outage|write outages) of (.*?)(?:, but |;|\.$)`)
-	separator := regexp.MustCompile(`,? (?:and|or) |, `)
-	parts := claim.FindStringSubmatch(unqualified)
-	if parts == nil || !slices.Equal(separator.Split(parts[1], -1), names) || !slices.Equal(separator.Split(parts[2], -1), outages) {
-		p.Errorf("the headline should call %q correct, with the outages %q: %s", names, outages, headline)
-	}
-}
-
-// checkCitations checks that each number in the sentences about a product is in one of its rows, with the same run.
-func (p *galleryPage) checkCitations(sentence *html.Node, settings []shownRow) {
-	var inRows []string
-	for _, row := range settings {
-		for _, link := range find(row.cells["partition"].Parent, "a", "") {
-			inRows = append(inRows, textOf(link)+" "+runOf(link))
-		}
-	}
-	for _, link := range find(sentence, "a", "") {
-		if cited := textOf(link) + " " + runOf(link); !slices.Contains(inRows, cited) {
-			p.Errorf("%q cites %s, which the table does not", textOf(sentence), cited)
-		}
 	}
 }
 

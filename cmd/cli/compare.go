@@ -33,9 +33,14 @@ var usualComparison = compareFlags{Options: compare.Options{Runs: 10, Budget: ti
 
 const compareHelp = `compare runs the same workload against several targets while one node, the
 leader if there is one, is partitioned from the others. A datastore's default
-setting is followed by its safer settings. For each datastore, the answer names
-the cheapest setting that was correct, and its write latency and outage. A
-setting is correct only if it promises the required guarantees and kept them.
+setting is followed by its safer settings. The result groups the settings by
+what happened to their data and by who was still served. For a setting that was
+not consistent, it says how stale the reads were and how soon the replicas
+agreed again.
+
+With --require, the headline names the cheapest correct setting of each
+datastore. A setting is correct only if it promises the required guarantees and
+kept them.
 
 The --for flag selects a workload, requirements and a limit on the outage that
 suit a use case, such as locks, and the targets if you name none. It also adds

@@ -5,44 +5,23 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
 
-// countedAnomaly describes an anomaly that has a natural count, as in "lost 50 writes". It returns nil for any other.
-func countedAnomaly(a *correctness.Anomaly) citedText {
-	text := func(before, noun, after string) citedText {
-		count := harness.Counted(a.Count, noun)
+// briefAnomaly describes an anomaly in a cell of a comparison's table: by its natural count, as in "lost 50 writes", or else by its name.
+func briefAnomaly(a *correctness.Anomaly) Reading {
+	count := func(noun string) string {
 		if a.AtLeast {
-			count = "≥" + count
+			return "≥" + harness.Counted(a.Count, noun)
 		}
-		return citedText{{Text: before}, {Text: count, Folder: a.Folder}, {Text: after}}
+		return harness.Counted(a.Count, noun)
 	}
+
+	text := clean(a.Name, 60)
 	switch {
 	case correctness.LosesData(a.Finding):
-		return text("lost ", "write", "")
+		text = "lost " + count("write")
 	case a.Guarantee == harness.Exclusive:
-		return text("granted ", "lock", " twice")
+		text = "granted " + count("lock") + " twice"
 	case a.Guarantee == harness.Linearizable && a.StaleMS > 0:
-		return text("returned ", "stale read", "")
+		text = "returned " + count("stale read")
 	}
-	return nil
-}
-
-func anomalyName(a *correctness.Anomaly) Reading {
-	return Reading{Text: clean(a.Name, 60), Folder: a.Folder}
-}
-
-// briefAnomaly describes the anomaly in a cell of the table.
-func briefAnomaly(a *correctness.Anomaly) citedText {
-	if text := countedAnomaly(a); text != nil {
-		return text
-	}
-	return citedText{anomalyName(a)}
-}
-
-// anomalyText says what a target did, as in "lost 50 writes after a power loss".
-func anomalyText(a *correctness.Anomaly, terms faultTerms) citedText {
-	text := countedAnomaly(a)
-	if text == nil {
-		text = citedText{{Text: "failed the " + clean(string(a.Guarantee), 40) + " check ("}, anomalyName(a), {Text: ")"}}
-	}
-	_, cause := Trial(a.Kind).words(terms)
-	return append(text, Reading{Text: cause})
+	return Reading{Text: text, Folder: a.Folder}
 }

@@ -21,16 +21,19 @@ type Comparison struct {
 	// MaxOutageMS is the availability need: how soon the majority side must serve writes again. 0 means before the partition heals.
 	// It affects Answer and the order of the targets, but is not one of their Needs.
 	MaxOutageMS float64 `json:"max_outage_ms,omitempty"`
-	// Answer says in one sentence which settings were correct, and Choices has the answer for each product. Finish sets both.
+	// Answer is the headline, which names the choice if there are requirements. Choices has the answer for each product. Finish sets both.
 	Answer  string   `json:"answer"`
 	Choices []Choice `json:"products"`
 	File    string   `json:"file,omitempty"` // from which capsize compare reopens the comparison
 	Page    string   `json:"-"`              // where the page will be, for its links
+
+	footnotes []string
 }
 
 // Finish summarizes the runs of each target, and sorts the targets: first the correct ones, then those that kept the requirements
 // without promising them, and then the others. Call it after the last run was added, and before the comparison is written.
 func (c *Comparison) Finish() {
+	isPartition := c.terms() == partitionTerms
 	for i, t := range c.Targets {
 		t.position = cmp.Or(t.position, i+1)
 		t.assess()
@@ -40,7 +43,8 @@ func (c *Comparison) Finish() {
 		t.Correct = t.assessed.Verdict == correctness.Correct
 		t.Violated = t.assessed.Verdict.IsViolated()
 		t.Bugs = t.openBugs()
-		t.Tradeoff = targetName(t.Target) + " " + c.tradeoffText(t).String()
+		t.placed = placementOf(t, isPartition)
+		t.Tradeoff = t.tradeoffText()
 		if len(t.measured) > 0 {
 			t.Available = &t.tradeoff.available
 		}
@@ -54,6 +58,7 @@ func (c *Comparison) Finish() {
 		}
 	}
 	slices.SortStableFunc(c.Targets, compareTargets)
+	c.numberFootnotes()
 	c.Answer = c.answer()
 	c.Choices = c.choices()
 }
@@ -76,7 +81,7 @@ func (c *Comparison) terms() faultTerms {
 
 // method says what was required, and how the targets were tested.
 func (c *Comparison) method() string {
-	return c.criteria(true) + " " + clean(c.Setting, longestSentence)
+	return strings.TrimSpace(c.criteria(true) + " " + clean(c.Setting, longestSentence))
 }
 
 // distanceText returns a sentence with a leading space if all targets were in the same regions, which then explain their latencies.
@@ -96,7 +101,7 @@ func (c *Comparison) distanceText() (text string) {
 type configuredSetting struct {
 	Target        string
 	IsRecommended bool
-	Assessment    []link
+	Footnotes     []int
 	Bugs          []bugRow
 	Configuration []harness.Snippet
 	HasDefaults   bool // it is a built-in target that runs as it is shipped
@@ -105,7 +110,7 @@ type configuredSetting struct {
 func (c *Comparison) configuredSettings() (all []configuredSetting) {
 	for _, t := range c.bestSettings(func(t *Compared) bool { return t.assessed.Verdict.IsKept() }) {
 		all = append(all, configuredSetting{
-			Target: targetName(t.Target), IsRecommended: t.isRecommended(), Assessment: c.links(c.assessmentText(t)),
+			Target: targetName(t.Target), IsRecommended: t.isRecommended(), Footnotes: t.footnotes,
 			Bugs: bugRows(t.dataBugs()), Configuration: cleanSnippets(t.Configuration), HasDefaults: t.Product != "" && len(t.Overrides) == 0,
 		})
 	}
@@ -114,12 +119,9 @@ func (c *Comparison) configuredSettings() (all []configuredSetting) {
 
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
-	var caveats [][]link
-	for _, caveat := range c.caveats() {
-		caveats = append(caveats, c.links(caveat))
-	}
 	return pages().ExecuteTemplate(w, "compare.html", map[string]any{
-		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer), "Criteria": c.criteria(false) + c.distanceText(), "Caveats": caveats,
+		"Answer": c.Answer, "AnswerWords": strings.Fields(c.Answer), "Criteria": c.criteria(false) + c.distanceText(),
+		"Map": c.tradeoffMap(), "Footnotes": c.footnotes, "Eventual": c.eventualTable(),
 		"Picture": c.picture(), "Terms": c.terms(), "Configured": c.configuredSettings(),
 		"Table": c.table(), "Legend": c.legend(c.columns()), "Noise": c.noiseText(), "Timeouts": c.timeoutsText(), "Method": c.method(),
 		"Commands": []fact{{toRepeat, recordedCommand(c.Command)}},
@@ -130,20 +132,17 @@ func (c *Comparison) HTML(w io.Writer) error {
 func (c *Comparison) Markdown(w io.Writer) error {
 	m := markdown{limit: markdownLimit}
 	m.block("# " + escaped(c.Answer))
-	for _, caveat := range c.caveats() {
-		m.block(escaped(caveat.String()))
+	if tradeoffs := c.tradeoffMap(); tradeoffs != nil {
+		tradeoffs.writeMarkdown(&m)
 	}
-	var choices []string
-	for _, choice := range c.Choices {
-		choices = append(choices, "- "+escaped(choice.Text))
+	for i, text := range c.footnotes {
+		m.block(superscripts(i+1) + " " + escaped(text))
 	}
-	m.block(strings.Join(choices, "\n"))
-
 	m.fence(c.stripsText())
 
 	table := c.table()
 	m.block(escaped(table.Source + ":"))
-	head := append([]string{"target", "result"}, table.Measured...)
+	head := append([]string{"target", "verdict"}, table.Measured...)
 	if table.HasSearch {
 		head = append(head, "search in simulation")
 	}
@@ -172,15 +171,16 @@ func (c *Comparison) Markdown(w io.Writer) error {
 	return err
 }
 
-// stripsText returns the table of the terminal, which shows both sides over time.
+// stripsText returns the tables of the terminal, which show both sides over time.
 func (c *Comparison) stripsText() string {
 	p := newPrinter(TextOptions{Width: 110})
 	c.printTable(p)
+	c.printEventual(p)
 	return p.out.String()
 }
 
 func (r *settingRow) markdownCells() []string {
-	cells := []string{r.Target, r.Verdict}
+	cells := []string{r.Target, cmp.Or(r.Verdict, "–")}
 	if r.Simulated {
 		cells[0] += " (simulated)"
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -68,34 +67,3 @@ func bugRows(bugs []Bug) (rows []bugRow) {
 	}
 	return rows
 }
-
-const causeUnpromised = "not promised"
-
-// causeOf says whether an anomaly follows from the setting or is a bug.
-func (c *Compared) causeOf(a *correctness.Anomaly) string {
-	switch {
-	case a.KnownBug.Title != "":
-		return "a known bug"
-	case a.Promised:
-		return "a broken promise"
-	case c.sourceOf(a.Finding) != "":
-		return "by design"
-	}
-	return causeUnpromised
-}
-
-// verdictText is the verdict with its qualification: the cause of a violation, or else the known bugs.
-func (c *Compared) verdictText() string {
-	name := groups[c.assessed.Verdict].name
-	switch worst := c.assessed.Worst; {
-	case c.assessed.Verdict == correctness.KnownIncorrect:
-		return name + " (by design)"
-	case c.Violated:
-		return name + " (" + c.causeOf(worst) + ")"
-	case len(c.dataBugs()) > 0:
-		return name + " (" + c.bugCount() + ")"
-	}
-	return name
-}
-
-func (c *Compared) bugCount() string { return harness.Counted(len(c.dataBugs()), "known bug") }

@@ -20,27 +20,17 @@ const (
 	markUntested       mark = "–"
 )
 
-// markStyles has the meaning of each mark, and the class that gives it a color.
-var markStyles = []struct {
-	mark           mark
-	meaning, class string
+var markMeanings = []struct {
+	mark    mark
+	meaning string
 }{
-	{markKept, "kept", "valid"},
-	{markUnpromised, "kept, but not promised", "slow"},
-	{markHardlySearched, "hardly searched", "unknown"},
-	{markLongOutage, "kept, but the healthy majority stopped for much longer than a failover", "allowed"},
-	{markViolated, "violated", "violation"},
-	{markUndecided, "inconclusive", "unknown"},
-	{markUntested, "not tested", "unknown"},
-}
-
-func (m mark) class() string {
-	for _, style := range markStyles {
-		if style.mark == m {
-			return style.class
-		}
-	}
-	return ""
+	{markKept, "kept"},
+	{markUnpromised, "kept, but not promised"},
+	{markHardlySearched, "hardly searched"},
+	{markLongOutage, "kept, but the healthy majority stopped for much longer than a failover"},
+	{markViolated, "violated"},
+	{markUndecided, "inconclusive"},
+	{markUntested, "not tested"},
 }
 
 // legend explains the marks that occur in some columns.
@@ -53,9 +43,9 @@ func (c *Comparison) legend(columns []Trial) string {
 	}
 
 	var entries []string
-	for _, style := range markStyles {
-		if occurs[style.mark] {
-			entries = append(entries, string(style.mark)+" "+style.meaning)
+	for _, m := range markMeanings {
+		if occurs[m.mark] {
+			entries = append(entries, string(m.mark)+" "+m.meaning)
 		}
 	}
 	return strings.Join(entries, "; ")
@@ -83,11 +73,14 @@ func (c *Comparison) isViolatedIn(trial Trial) bool {
 	return slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.markOf(trial) == markViolated })
 }
 
-// columns returns the kinds of run that were planned for any target. A run with the vendor's timeouts stands beside the outage instead,
-// unless it has a violation.
+// columns returns the kinds of run that were planned for any target. A run that repeats the comparison's own faults only adds a figure,
+// unless it has the first violation with those faults.
 func (c *Comparison) columns() (planned []Trial) {
 	for _, kind := range correctness.Kinds {
-		if kind == correctness.VendorTimeouts && !c.isViolatedIn(VendorTimeouts) {
+		isNews := func(t *Compared) bool {
+			return t.markOf(Trial(kind)) == markViolated && t.markOf(ownFaults) != markViolated
+		}
+		if kind != correctness.OwnFaults && kind.HasOwnFaults() && !slices.ContainsFunc(c.Targets, isNews) {
 			continue
 		}
 		if slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.wasPlanned(Trial(kind)) }) {

@@ -56,12 +56,16 @@ func (c *Comparison) screenColumns() (all []screenColumn) {
 		all = append(all, column)
 	}
 
-	hasFurtherRuns := slices.ContainsFunc(c.columns(), func(trial Trial) bool { return trial != ownFaults && trial != Swarm })
+	if slices.ContainsFunc(c.Targets, func(t *Compared) bool { return t.Metrics[metricVendorOutage].Text != "" }) {
+		cell := func(t *Compared) string { return cmp.Or(t.Metrics[metricVendorOutage].Text, "–") }
+		all = append(all, screenColumn{title: [2]string{"outage with", "--defaults"}, cell: cell, urgency: ofSearch})
+	}
+
 	for _, trial := range c.columns() {
 		title, _ := trial.words(c.terms())
 		column := screenColumn{title: twoLines(title), cell: func(t *Compared) string { return t.markText(trial) }, urgency: ofMark, trial: &trial}
 		switch {
-		case trial == ownFaults && !hasFurtherRuns, trial == FlatOut && !c.isViolatedIn(trial):
+		case trial == ownFaults && !c.hasFurtherRuns(), trial == FlatOut && !c.isViolatedIn(trial):
 			continue
 		case trial == Swarm:
 			column.title = [2]string{"simulated", title}
@@ -73,21 +77,14 @@ func (c *Comparison) screenColumns() (all []screenColumn) {
 		all = append(all, column)
 	}
 
-	return append(all, screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).briefVerdict, legend: c.verdictLegend()})
+	if c.hasRequirements() {
+		all = append(all, screenColumn{title: [2]string{"", "verdict"}, cell: (*Compared).verdictWord})
+	}
+	return all
 }
 
-// verdictLegend explains the marks of [Compared.briefVerdict], or returns "".
-func (c *Comparison) verdictLegend() string {
-	var entries []string
-	if slices.ContainsFunc(c.Targets, (*Compared).isKeptDespiteBugs) {
-		entries = append(entries, "* has known bugs")
-	}
-	for _, t := range c.Targets {
-		if t.assessed.Verdict == correctness.KnownIncorrect {
-			entries = append(entries, knownViolationMark+" in an earlier test, "+targetName(t.Target)+" "+t.assessed.Known)
-		}
-	}
-	return strings.Join(entries, "; ")
+func (c *Comparison) hasFurtherRuns() bool {
+	return slices.ContainsFunc(c.columns(), func(trial Trial) bool { return trial != ownFaults && trial != Swarm })
 }
 
 func twoLines(title string) [2]string {
@@ -108,17 +105,6 @@ func (c *Compared) screenStrips(of side) string {
 	return strings.Join(strips, " ")
 }
 
-func (c *Compared) briefVerdict() string {
-	if c.isKeptDespiteBugs() {
-		return groups[c.assessed.Verdict].brief + "*"
-	}
-	return groups[c.assessed.Verdict].brief
-}
-
-func (c *Compared) isKeptDespiteBugs() bool {
-	return c.assessed.Verdict.IsKept() && len(c.dataBugs()) > 0
-}
-
 // markText is the mark of a cell. That of a search without a violation has its runs, and that of a lasting fault the outage.
 func (c *Compared) markText(trial Trial) string {
 	mark := c.markOf(trial)
@@ -132,7 +118,7 @@ func (c *Compared) markText(trial Trial) string {
 	return string(mark)
 }
 
-// screenTables distributes the columns over tables that fit the width, the most urgent ones first.
+// screenTables distributes the columns over tables that fit the width, the most urgent ones first. There is at least one table.
 func (c *Comparison) screenTables(width int) (tables [][]screenColumn) {
 	const indent, longestName = 2, 26 // a longer name gets a line of its own
 	widest := func(texts ...string) int {
@@ -146,8 +132,13 @@ func (c *Comparison) screenTables(width int) (tables [][]screenColumn) {
 		return 1 + widest(texts...)
 	}
 
-	for left := c.screenColumns(); len(left) > 0; {
-		room := width - indent - min(widest(append(namesOf(c.Targets), "")...), longestName)
+	names := []string{""}
+	for _, t := range c.Targets {
+		names = append(names, t.annotatedName())
+	}
+
+	for left := c.screenColumns(); len(left) > 0 || len(tables) == 0; {
+		room := width - indent - min(widest(names...), longestName)
 		fits := make([]bool, len(left))
 		for u := essential; u <= ofMark; u++ {
 			for i, column := range left {
@@ -198,19 +189,25 @@ func (c *Comparison) printColumns(p *printer, columns []screenColumn) {
 	}
 
 	var rows [][]string
-	for _, product := range c.products() {
-		for _, t := range product.settings {
-			row := []string{targetName(t.Target)}
-			for _, column := range columns {
-				row = append(row, column.cell(t))
+	headings := map[int]string{}
+	settings := c.byPosition()
+	for i, t := range settings {
+		if i == 0 || t.placed.position != settings[i-1].placed.position {
+			headings[len(rows)] = t.placed.title()
+			if c.hasFurtherRuns() {
+				headings[len(rows)] += " (during the " + c.terms().Fault + ")"
 			}
-			rows = append(rows, row)
 		}
+		row := []string{t.annotatedName()}
+		for _, column := range columns {
+			row = append(row, column.cell(t))
+		}
+		rows = append(rows, row)
 	}
 	if strings.Join(head[0], "") == "" {
 		head = head[1:]
 	}
-	p.table(head, rows)
+	p.groupedTable(head, rows, headings)
 
 	if legend := c.legend(marked); legend != "" {
 		legends = append(legends, legend)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/runcount"
@@ -49,12 +50,12 @@ type Compared struct {
 	CouldBeBad float64 `json:"could_be_bad,omitempty"`
 	Cost
 
-	// Tradeoff says what the target kept and what it gave up.
+	// Tradeoff says what happened to the target's data, who was served, and how long its write outage was.
 	Tradeoff string `json:"tradeoff"`
 	// Available says whether the target met the availability need of the comparison. It is nil if no run measured that.
 	Available *bool `json:"available,omitempty"`
 	// Metrics has the numbers that the reports show. Unlike the totals above, each comes from one run: the run with the median
-	// value, or for writes_lost, the worst run.
+	// value, or for writes_lost, staleness and time_to_agree, the worst run.
 	Metrics map[string]Reading `json:"metrics,omitempty"`
 	// Regions has the latencies in the run of the metric write_latency.
 	Regions []harness.RegionResult `json:"regions,omitempty"`
@@ -92,12 +93,17 @@ type Compared struct {
 	writes      []float64    // the median latency in each measured run
 	runs        []Input
 	measured    []Input          // the conclusive runs
+	idleRuns    []Input          // see IdleAfterHeal
 	shown       Input            // the worst run, or the middle one if none was bad
 	service     service          // in that run
 	told        *harness.Finding // the one that Finding is about
 	toldFolder  string
 	tradeoff    tradeoff
+	servedAtEnd [len(bothSides)][len(availability.Kinds)]float64 // see serves
+	placed      placement
+	footnotes   []int // the numbers of its caveats
 	worstOutage Reading
+	worstLoss   Reading // includes idleRuns
 	trials      []trialResult
 	evidence    []correctness.Run
 	assessed    correctness.Assessment

@@ -106,7 +106,7 @@ func (c *Compared) mark() string {
 		glyph, words := c.label(*c.told)
 		return glyph + " " + upper(words) + "."
 	case c.assessed.Verdict == correctness.KnownIncorrect:
-		return string(markViolated) + " " + groups[correctness.KnownIncorrect].name + "."
+		return string(markViolated) + " Known violation."
 	}
-	return string(groups[c.assessed.Verdict].mark)
+	return string(verdictLabels[c.assessed.Verdict].mark)
 }

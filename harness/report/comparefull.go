@@ -13,9 +13,10 @@ const stripLabelWidth, stripValueWidth = 20, 7
 // printEvidence writes everything about each target, for --full.
 func (c *Comparison) printEvidence(p *printer) {
 	p.line(p.style.dim(padLeft("time served during the "+c.terms().Fault, p.width)))
-	for i, t := range c.Targets {
-		if i == 0 || t.assessed.Verdict != c.Targets[i-1].assessed.Verdict {
-			p.line(p.style.bold(groups[t.assessed.Verdict].name))
+	settings := c.byPosition()
+	for i, t := range settings {
+		if i == 0 || t.placed.position != settings[i-1].placed.position {
+			p.line(p.style.bold(t.placed.title()))
 		}
 		r := c.row(t)
 		p.paragraph("  ", 2, p.style.bold, r.Target)

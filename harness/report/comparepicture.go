@@ -6,18 +6,11 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 )
 
-// pictureProduct is one product in the picture of the trade-off: who each of its settings served over time, and the sentences about that.
-type pictureProduct struct {
-	Rows    []pictureRow
-	Subject string
-	Text    []link
-}
-
+// pictureRow shows who a setting served over time.
 type pictureRow struct {
-	Target         string
-	Verdict, Class string
-	Link           string // to the run in the picture
-	Sides          [len(bothSides)]pictureSide
+	Target string
+	Link   string // to the run in the picture
+	Sides  [len(bothSides)]pictureSide
 }
 
 // pictureSide has a strip for the reads and one for the writes. Without any, Note says why.
@@ -27,11 +20,11 @@ type pictureSide struct {
 }
 
 type pictureStrip struct {
-	Kind     string
-	Paths    [availability.Slow + 1]string
-	Faults   []rectangle
-	Served   link
-	HasWrong bool
+	Kind       string
+	Paths      [availability.Slow + 1]string
+	Faults     []rectangle
+	Served     link
+	WrongClass string // the color of its wrong responses
 }
 
 // The strips begin an eighth of the fault's length before it, and end three eighths after it. The faults of all rows then line up, even if
@@ -41,20 +34,20 @@ const (
 	partsBefore, partsAfter = 10, 30
 )
 
-func (c *Comparison) picture() (all []pictureProduct) {
+// picture has the rows of each product.
+func (c *Comparison) picture() (all [][]pictureRow) {
 	for _, p := range c.products() {
-		a := c.adviceFor(p)
-		shown := pictureProduct{Subject: a.subject, Text: c.links(a.inPicture())}
+		var rows []pictureRow
 		for _, t := range p.settings {
-			shown.Rows = append(shown.Rows, c.pictureRow(t))
+			rows = append(rows, c.pictureRow(t))
 		}
-		all = append(all, shown)
+		all = append(all, rows)
 	}
 	return all
 }
 
 func (c *Comparison) pictureRow(t *Compared) pictureRow {
-	row := pictureRow{Target: targetName(t.Target), Verdict: t.verdictText(), Class: groups[t.assessed.Verdict].class, Link: c.href(t.Shown)}
+	row := pictureRow{Target: targetName(t.Target), Link: c.href(t.Shown)}
 	for _, of := range bothSides {
 		for _, kind := range availability.Kinds {
 			if t.hasKind(kind) {
@@ -94,7 +87,10 @@ func (c *Comparison) pictureStrip(t *Compared, of side, kind availability.Kind) 
 
 	served, _ := s.reading(of, kind)
 	served.Folder = t.Shown
-	strip := pictureStrip{Kind: kindNames[kind], Served: c.metricLink(served), HasWrong: served.hasWrong}
+	strip := pictureStrip{Kind: kindNames[kind], Served: c.metricLink(served), WrongClass: dataClasses[dataStaleOrWrong]}
+	if kind == availability.Writes && dataOutcomeOf(t.shown.Results.Findings...) == dataLost {
+		strip.WrongClass = dataClasses[dataLost]
+	}
 
 	states := s.strip(of, kind, w, stripParts)
 	var paths [len(strip.Paths)]strings.Builder

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 )
@@ -12,7 +13,7 @@ type Choice struct {
 	Product string `json:"product"`
 	// Target is the cheapest setting that was correct, preferably one that met the availability need. It is "" if none was correct.
 	Target string `json:"target,omitempty"`
-	Text   string `json:"text"`
+	Text   string `json:"text"` // the trade-off and the caveats of the product's best setting
 	// Recommended is true if Target has also met the availability need, and has passed at least 30 simulated runs.
 	Recommended bool `json:"recommended"`
 }
@@ -90,17 +91,13 @@ func (c *Compared) violatedFaults() (count int) {
 	return count
 }
 
-// ladderBase returns the target whose ladder has added the others, or nil.
-func (p *product) ladderBase() *Compared {
-	if first := slices.IndexFunc(p.settings, func(t *Compared) bool { return t.Rung == 1 }); first > 0 {
-		return p.settings[first-1]
-	}
-	return nil
-}
-
 func (c *Comparison) choices() (all []Choice) {
 	for _, p := range c.products() {
-		choice := Choice{Product: p.name, Text: c.adviceFor(p).String()}
+		sentences := []string{p.best.Tradeoff}
+		for _, number := range p.best.footnotes {
+			sentences = append(sentences, c.footnotes[number-1])
+		}
+		choice := Choice{Product: p.name, Text: strings.Join(sentences, " ")}
 		if p.best.Correct {
 			choice.Target = p.best.Target
 			choice.Recommended = p.best.isRecommended()
@@ -110,7 +107,7 @@ func (c *Comparison) choices() (all []Choice) {
 	return all
 }
 
-// isRecommended reports whether a setting was correct, met the availability need, and was searched well enough.
-func (c *Compared) isRecommended() bool {
-	return c.Correct && c.tradeoff.available && c.isWellSearched()
-}
+// isCandidate reports whether a setting was correct and met the availability need.
+func (c *Compared) isCandidate() bool { return c.Correct && c.tradeoff.available }
+
+func (c *Compared) isRecommended() bool { return c.isCandidate() && c.isWellSearched() }

@@ -20,7 +20,7 @@ type comparedRow struct {
 	Conditions, Overrides    string
 	Searched, SearchCommand  string
 	Trials                   []trialRow
-	Broken                   bool
+	Broken                   bool // a promise
 	Figures                  []figure
 	Regions                  []regionRow
 	RegionsLink              string
@@ -43,13 +43,6 @@ func (c *Comparison) metricLink(r Reading) link {
 }
 
 func (c *Comparison) href(folder string) string { return linkTo(folder, filepath.Dir(c.Page)) }
-
-func (c *Comparison) links(text citedText) (all []link) {
-	for _, part := range text {
-		all = append(all, link{part.Text, c.href(part.Folder)})
-	}
-	return all
-}
 
 // figure is a column of a row.
 type figure struct {

@@ -12,20 +12,15 @@ import (
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// Text writes the comparison for the terminal. It leaves out details until the rest fits on a screen of 24 lines, but always has a
-// line for each setting, with both sides of the fault. With options.Full, it writes the evidence for each target and ends with the answer.
+// Text writes the comparison for the terminal. If it exceeds a screen of 24 lines, it leaves out the columns that need a
+// further table, and some notes. With options.Full, it writes the evidence for each target and ends with the answer.
 func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 	layouts := [][]func(*printer){
-		{c.printAnswer, c.printCaveats, c.printChoices, c.printTables, c.printRegions, c.printNoise, c.printTimeouts, c.printCriteria, c.printFooter},
-		{c.printAnswer, c.printCaveats, c.printChoices, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
-		{c.printAnswer, c.printTradeoffs, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
-		{c.printAnswer, c.printCaveats, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
-		{c.printAnswer, c.printTable, c.printRegions, c.printTimeoutsBriefly, c.printFooter},
-		{c.printAnswer, c.printCaveats, c.printTable, c.printTimeoutsBriefly, c.printFooter},
-		{c.printAnswer, c.printTable, c.printTimeoutsBriefly, c.printFooter},
+		{c.printAnswer, c.printCriteria, c.printTables, c.printEventual, c.printRegions, c.printFootnotes, c.printNoise, c.printTimeouts, c.printFooter},
+		{c.printAnswer, c.printTable, c.printEventual, c.printRegions, c.printFootnotes, c.printTimeoutsBriefly, c.printFooter},
 	}
 	if options.Full {
-		layouts = [][]func(*printer){{c.printEvidence, c.printTables, c.printRegions, c.printNoise, c.printAnswer, c.printCaveats, c.printChoices}}
+		layouts = [][]func(*printer){{c.printEvidence, c.printTables, c.printEventual, c.printRegions, c.printFootnotes, c.printNoise, c.printAnswer}}
 	}
 
 	var text []byte
@@ -43,11 +38,11 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 	return err
 }
 
-// Tradeoffs writes only who was served, and the first sentence about each product.
+// Tradeoffs writes only what happened to the data of each setting, and who was served.
 func (c *Comparison) Tradeoffs(w io.Writer, options TextOptions) error {
 	p := newPrinter(options)
 	c.printTable(p)
-	c.printTradeoffs(p)
+	c.printFootnotes(p)
 	c.printReopen(p)
 	_, err := w.Write(p.out.Bytes())
 	return err
@@ -55,32 +50,10 @@ func (c *Comparison) Tradeoffs(w io.Writer, options TextOptions) error {
 
 func (c *Comparison) printAnswer(p *printer) { p.paragraph("", 0, p.style.bold, c.Answer) }
 
-func (c *Comparison) printCaveats(p *printer) {
-	for _, caveat := range c.caveats() {
-		p.paragraph("", 0, p.style.plain, caveat.String())
-	}
-}
-
-// printTradeoffs writes only the first sentence about each product.
-func (c *Comparison) printTradeoffs(p *printer) {
-	for _, product := range c.products() {
-		a := c.adviceFor(product)
-		p.paragraph("- ", 2, p.style.plain, a.subject+a.tradeoff.String())
-	}
-	p.line("")
-}
-
 func (c *Comparison) printNoise(p *printer) {
 	if text := c.noiseText(); text != "" {
 		p.paragraph("", 0, p.style.plain, text)
 	}
-}
-
-func (c *Comparison) printChoices(p *printer) {
-	for _, choice := range c.Choices {
-		p.paragraph("- ", 2, p.style.plain, choice.Text)
-	}
-	p.line("")
 }
 
 func (c *Comparison) printRegions(p *printer) {
@@ -119,7 +92,10 @@ func wholeMilliseconds(l harness.Latency) string {
 }
 
 // table writes names with columns of values. A name that is too long gets a line of its own.
-func (p *printer) table(head, rows [][]string) {
+func (p *printer) table(head, rows [][]string) { p.groupedTable(head, rows, nil) }
+
+// groupedTable is table with a heading before some rows, by their index.
+func (p *printer) groupedTable(head, rows [][]string, headings map[int]string) {
 	all := slices.Concat(head, rows)
 	widths := make([]int, len(head[0]))
 	for _, row := range all {
@@ -138,6 +114,9 @@ func (p *printer) table(head, rows [][]string) {
 	widths[0] = max(min(widths[0], room), 0)
 
 	for i, row := range all {
+		if heading := headings[i-len(head)]; heading != "" {
+			p.line(p.style.bold(heading))
+		}
 		line := "  " + row[0]
 		if cells(line) > widths[0] {
 			p.line(clip(line, p.width))

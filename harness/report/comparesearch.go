@@ -97,21 +97,3 @@ func (c *Compared) isWellSearched() bool {
 	mark := c.markOf(Swarm)
 	return c.Search != nil && (mark == markKept || mark == markUnpromised)
 }
-
-// searchShortcoming follows the name of a target that is not well searched.
-func (c *Compared) searchShortcoming() string {
-	if c.Search == nil || c.Search.Runs() == 0 {
-		return "was not searched"
-	}
-	return "was hardly searched (" + harness.Counted(len(c.Search.Passed), "simulated run") + ")"
-}
-
-// restsOnSearch reports whether a search has supported or refuted every target that the answer is about.
-func (c *Comparison) restsOnSearch() bool {
-	named := c.chosen()
-	if len(named) == 0 {
-		named = []*Compared{c.products()[0].best}
-	}
-	isUnsupported := func(t *Compared) bool { return !t.isWellSearched() && t.markOf(Swarm) != markViolated }
-	return !slices.ContainsFunc(named, isUnsupported)
-}

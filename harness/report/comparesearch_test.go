@@ -27,12 +27,12 @@ func TestASearchSupportsOrRefutesATarget(t *testing.T) {
 		cell, answer string
 		need         correctness.Standing
 	}{
-		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "and in a simulated search, kv was correct", correctness.NeedHeld},
-		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", correctness.NeedHeld},
-		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "kv was correct", correctness.NeedHeld},
-		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "kv was correct", correctness.NeedHeld},
-		"lost write":      {lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "no setting was correct", correctness.NeedBroken},
-		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "there is no verdict for kv", correctness.NeedUndecided},
+		"clean":           {fixtureOf(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "Choose kv.", correctness.NeedHeld},
+		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
+		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
+		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "Choose kv.", correctness.NeedHeld},
+		"lost write":      {lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "No setting met", correctness.NeedBroken},
+		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "No setting is known", correctness.NeedUndecided},
 	} {
 		target := targetWith("kv", withOutage(fixtureOf(400), 700))
 		target.Search = &Search{}
@@ -70,7 +70,7 @@ func TestARowSaysWhyItWasNotSearched(t *testing.T) {
 	c := &Comparison{Targets: []*Compared{sound, refuted}, Require: "durable"}
 
 	markdown := forms(t, c)["markdown"]
-	for _, want := range []string{"Under a network partition, sound was correct", "– not tested |", "Not searched: kv-server is not", "– not needed |"} {
+	for _, want := range []string{"The best candidate is sound.", "– not tested |", "Not searched: kv-server is not", "– not needed |"} {
 		if !strings.Contains(markdown, want) {
 			t.Errorf("%q is missing from: %s", want, markdown)
 		}

@@ -99,23 +99,13 @@ func threeChoices() *Comparison {
 
 func TestEveryFormShowsBothSides(t *testing.T) {
 	c := threeChoices()
-	const answer = "Under a network partition, cp was correct, with a write outage of 954 ms, but gave up reads and writes on the minority side; " +
-		"ap served both sides, but lost writes."
-	if c.Answer != answer {
-		t.Errorf("the answer is %q", c.Answer)
-	}
-	for i, want := range []string{
-		`^cp gave up reads and writes on the minority side; it kept consistency, and the majority's writes paused for 954 ms; ` +
-			`without a partition, a write takes 2 ms\..* cp/local served reads on both sides, but returned 59 stale reads in a partition\.$`,
-		`^ap gave up durability \(it lost 59 writes in a partition, by design\); it kept reads and writes on the minority side, and `,
-	} {
-		if !regexp.MustCompile(want).MatchString(c.Choices[i].Text) {
-			t.Errorf("got %q, want %s", c.Choices[i].Text, want)
-		}
-	}
-
-	for form, text := range map[string]string{"screen": strings.Join(strings.Fields(screenOf(t, c)), " "), "markdown": forms(t, c)["markdown"]} {
-		for _, row := range []string{"cp ...... ...... .ooooo .ooooo", "cp/local oooXXX ...... .ooooo", "ap oooooo oooXXX .ooooo"} {
+	screen := strings.Join(strings.Fields(screenOf(t, c)), " ")
+	for form, text := range map[string]string{"screen": screen, "markdown": forms(t, c)["markdown"]} {
+		for _, row := range []string{
+			"Consistent · served one side at most cp ...... ...... .ooooo .ooooo",
+			"Stale or wrong · served reads on both sides cp/local oooXXX ...... .ooooo",
+			"Lost writes · served writes on both sides ap oooooo oooXXX .ooooo",
+		} {
 			if !strings.Contains(text, row) {
 				t.Errorf("the %s lacks %q: %s", form, row, text)
 			}
@@ -124,15 +114,18 @@ func TestEveryFormShowsBothSides(t *testing.T) {
 }
 
 func TestThePictureDrawsEachStateWhereItOccurred(t *testing.T) {
-	weaker := threeChoices().picture()[0].Rows[1]
+	weaker := threeChoices().picture()[0][1]
 	reads, writes := weaker.Sides[hitSide].Strips[0], weaker.Sides[hitSide].Strips[1]
 
 	// The partition lasts from part 10 to part 90.
 	if want := [...]string{"", "M0 0h50v1h-50zM90 0h30v1h-30z", "M50 0h40v1h-40z", ""}; reads.Paths != want || reads.Served.Text != "100%" {
 		t.Errorf("reads: %+v", reads)
 	}
-	if writes.Paths[0] != "M10 0h80v1h-80z" || writes.Served.Text != "0%" || writes.HasWrong || !reads.HasWrong {
+	if writes.Paths[0] != "M10 0h80v1h-80z" || writes.Served.Text != "0%" || reads.WrongClass != "stale" {
 		t.Errorf("writes: %+v", writes)
+	}
+	if lost := threeChoices().picture()[1][0].Sides[hitSide].Strips[1]; lost.WrongClass != "lost" {
+		t.Errorf("lost writes: %+v", lost)
 	}
 	if frame := reads.Faults[0]; frame.X != "10" || frame.W != "80" {
 		t.Errorf("the partition is at %+v", frame)
@@ -190,7 +183,7 @@ func TestALastingFaultHasAColumnButDoesNotChangeTheVerdict(t *testing.T) {
 	c := &Comparison{Targets: []*Compared{target, weak}, For: "sessions", Require: "linearizable"}
 	markdown := forms(t, c)["markdown"]
 	for _, want := range []string{
-		"choose kv or other: they were correct", "kv's healthy majority served no writes for &gt;30 s while a disk hung.",
+		"choose kv or other.", "kv¹ (954 ms)", "¹ Had a long outage while a disk hung.",
 		"| hung disk | partial partition |", "| △ &gt;30 s (until healed) | ✓ 2 s (without writes) |", "| ? inconclusive | – not tested |",
 	} {
 		if !strings.Contains(markdown, want) {
@@ -234,9 +227,9 @@ func TestARepeatDoesNotHideTheLongOutageOfAnInconclusiveRun(t *testing.T) {
 
 func TestARecommendationNeedsThirtySimulatedRuns(t *testing.T) {
 	for passed, want := range map[int]struct{ answer, cell string }{
-		0:  {"kv was correct, with a write outage of 954 ms, but was not searched.", "– not tested"},
-		29: {"kv was correct, with a write outage of 954 ms, but was hardly searched (29 simulated runs).", "~ hardly searched (29 runs)"},
-		30: {"choose kv: it was correct, with a write outage of 954 ms.", "✓ 30 runs (failure rate ≤9.6%)"},
+		0:  {"the best candidate is kv.", "– not tested"},
+		29: {"the best candidate is kv.", "~ hardly searched (29 runs)"},
+		30: {"choose kv.", "✓ 30 runs (failure rate ≤9.6%)"},
 	} {
 		target := targetWith("kv", usualPartition(minority{}))
 		target.Search = &Search{Passed: make([]uint64, passed)}
@@ -246,28 +239,28 @@ func TestARecommendationNeedsThirtySimulatedRuns(t *testing.T) {
 		if cell := c.table().Rows[0].Search.String(); c.Answer != "For locks, "+want.answer || cell != want.cell {
 			t.Errorf("after %d runs, the answer is %q, and the cell %q", passed, c.Answer, cell)
 		}
+		if strings.Contains(page, "Has not yet passed the 30 simulated runs") != (passed < 30) {
+			t.Errorf("after %d runs, the footnotes are %q", passed, c.footnotes)
+		}
 		if isEnough := passed == 30; c.Choices[0].Recommended != isEnough || strings.Contains(page, ">recommended<") != isEnough {
 			t.Errorf("after %d runs: %+v", passed, c.Choices[0])
 		}
 	}
 }
 
-func TestSettingsWithoutAPromiseAreNamedBesideTheChoice(t *testing.T) {
-	for names, want := range map[string]string{
-		"a":   "a showed no violation either, but does not promise the linearizable guarantee.",
-		"a b": "a and b showed no violation either, but do not promise every required guarantee.",
-	} {
-		c := &Comparison{Targets: []*Compared{searched(targetWith("kv", usualPartition(minority{})))}, For: "locks", Require: "linearizable"}
-		for name := range strings.FieldsSeq(names) {
-			in := usualPartition(minority{})
-			in.Info.Promises = nil
-			in.Results.Promises = nil
-			c.Targets = append(c.Targets, searched(targetWith(name, in)))
-		}
-		c.Finish()
+func TestSettingsWithoutAPromiseShareAFootnote(t *testing.T) {
+	c := &Comparison{Targets: []*Compared{searched(targetWith("kv", usualPartition(minority{})))}, For: "locks", Require: "linearizable"}
+	for _, name := range []string{"a", "b"} {
+		in := usualPartition(minority{})
+		in.Info.Promises = nil
+		in.Results.Promises = nil
+		c.Targets = append(c.Targets, searched(targetWith(name, in)))
+	}
 
-		if want = "For locks, choose kv: it was correct, with a write outage of 954 ms; " + want; c.Answer != want {
-			t.Errorf("got %q, want %q", c.Answer, want)
+	markdown := forms(t, c)["markdown"]
+	for _, want := range []string{"For locks, choose kv.", "kv (954 ms), a¹ (954 ms), b¹ (954 ms)", "¹ Does not promise the linearizable guarantee."} {
+		if !strings.Contains(markdown, want) {
+			t.Errorf("%q is missing from: %s", want, markdown)
 		}
 	}
 }
@@ -290,8 +283,11 @@ func TestARecommendationHasTheConfigurationAndTheVendorsOutage(t *testing.T) {
 			t.Errorf("the %s lacks the configuration: %s", form, text)
 		}
 	}
-	if want := "with a write outage of 954 ms (4.0 s with the vendor's timeouts)."; !strings.HasSuffix(c.Answer, want) {
-		t.Errorf("the answer is %q", c.Answer)
+	if cell := c.metricCell(target, metricOutage).String(); cell != "954 ms; vendor's timeouts: 4.0 s" {
+		t.Errorf("the outage is %q", cell)
+	}
+	if screen := screenOf(t, c); !strings.Contains(screen, "4.0 s") {
+		t.Errorf("the screen lacks the outage with the vendor's timeouts:\n%s", screen)
 	}
 }
 
@@ -315,8 +311,7 @@ func TestWhatTheEvidenceCannotSeparateIsNamedTogether(t *testing.T) {
 
 	markdown := forms(t, c)["markdown"]
 	for _, want := range []string{
-		"choose kv: it was correct", "; lucky showed no violation either, but does not promise the linearizable guarantee.",
-		"The runs do not separate it from kv/wait.", "678 µs (p99 678 µs); within the noise of kv |",
+		"choose kv.", "statistically indistinguishable from those of kv/wait.", "678 µs (p99 678 µs); within the noise of kv |",
 		"Write latencies within the noise of each other: kv and kv/wait.",
 	} {
 		if !strings.Contains(markdown, want) {
@@ -339,17 +334,18 @@ func TestKnownBugsStandBesideTheVerdict(t *testing.T) {
 	safe.Versions = map[string]string{"server": "kv 1.2"}
 	safe.KnownBugs = []harness.KnownBug{crash, fixed, simulated, loss}
 	for form, text := range forms(t, c) {
-		const caveat = "Known bug, not met in these runs: kv loses writes. Conditions: a power loss. Seen in 1.2 (real processes on real ext4)."
+		const caveat = "kv loses writes. Conditions: a power loss. Seen in 1.2 (real processes on real ext4)."
 		if !strings.Contains(text, caveat) || !strings.Contains(text, "kv crashes") || strings.Contains(text, "kv was wrong") {
 			t.Errorf("%s: %s", form, text)
 		}
 	}
 
-	picture := c.picture()
-	if rare, designed := picture[0].Rows[0].Verdict, picture[1].Rows[0].Verdict; rare != "Correct (2 known bugs)" || designed != "Lost writes (by design)" {
-		t.Errorf("the verdicts are %q and %q", rare, designed)
+	if !safe.Correct || !strings.HasPrefix(caveats(c, safe), "Has known bugs") || !strings.Contains(screenOf(t, c), "cp¹") {
+		t.Errorf("the screen is:\n%s", screenOf(t, c))
 	}
-	if !safe.Correct || !strings.Contains(c.Answer, "cp (2 known bugs) was correct") || !strings.Contains(screenOf(t, c), "correct*") {
-		t.Errorf("the answer is %q", c.Answer)
+
+	safe.KnownBugs = []harness.KnownBug{crash, fixed}
+	if c.Finish(); len(c.footnotes) > 0 {
+		t.Errorf("without an open bug that affects data, the footnotes are %q", c.footnotes)
 	}
 }

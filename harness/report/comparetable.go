@@ -25,11 +25,12 @@ func (t comparisonTable) Width() int {
 
 type settingRow struct {
 	comparedRow
-	StartsProduct  bool
-	Verdict, Class string
-	Simulated      bool // unlike other rows
-	Measured       []tableCell
-	Search         tableCell
+	StartsProduct bool
+	Verdict       string // "" without requirements
+	Footnotes     []int
+	Simulated     bool // unlike other rows
+	Measured      []tableCell
+	Search        tableCell
 }
 
 type tableCell struct {
@@ -38,7 +39,7 @@ type tableCell struct {
 	Text      []link
 	Note      []link // the evidence for Text
 	Tolerated []link
-	Beside    []link // what qualifies a metric
+	Beside    []link // what qualifies Text
 }
 
 // String returns the cell as plain text.
@@ -124,8 +125,10 @@ func (c *Comparison) table() comparisonTable {
 
 	for _, p := range c.products() {
 		for i, t := range p.settings {
-			g := groups[t.assessed.Verdict]
-			row := settingRow{comparedRow: c.row(t), StartsProduct: i == 0, Verdict: t.verdictText(), Class: g.class, Simulated: t.Simulated && real > 0}
+			row := settingRow{comparedRow: c.row(t), StartsProduct: i == 0, Footnotes: t.footnotes, Simulated: t.Simulated && real > 0}
+			if c.hasRequirements() {
+				row.Verdict = t.verdictWord()
+			}
 			for _, trial := range trials {
 				row.Measured = append(row.Measured, c.markedCell(t, trial))
 			}
@@ -152,6 +155,9 @@ func (c *Comparison) metricCell(t *Compared, metric string) tableCell {
 	}
 	if vendor, isMeasured := t.Metrics[metricVendorOutage]; isMeasured && metric == metricOutage {
 		result.Beside = []link{{Text: "vendor's timeouts: "}, c.metricLink(vendor)}
+		if vendor.Detail != "" {
+			result.Beside = append(result.Beside, link{Text: ", " + vendor.Detail})
+		}
 	}
 	if tied := c.tiedSettings(t); len(tied) > 0 && metric == metricWriteLatency {
 		result.Beside = []link{{Text: "within the noise of " + targetName(tied[0].Target)}}
@@ -168,43 +174,47 @@ func (c *Comparison) markedCell(t *Compared, trial Trial) tableCell {
 		violations, runs = rate.Hits, rate.Runs
 	}
 
-	var text, note citedText
-	mark := t.markOf(trial)
+	cell := tableCell{Mark: t.markOf(trial)}
+	var text Reading
+	note := ""
 	outage := t.trialOf(trial).outage
 	switch {
-	case mark == markViolated:
+	case cell.Mark == markViolated:
 		text = briefAnomaly(x.Anomaly)
-		note = uncited("in " + harness.Number(violations) + " of " + harness.Counted(runs, "run"))
-		if outage.Text != "" {
-			note = note.and(uncited("; no writes for "), citedText{outage})
+		note = "in " + harness.Number(violations) + " of " + harness.Counted(runs, "run")
+		if outcome := dataOutcomeOf(x.Anomaly.Finding); outcome != dataConsistent {
+			cell.Class = dataClasses[outcome]
 		}
-	case mark == markUndecided:
-		text = citedText{{Text: "inconclusive", Folder: x.Folder}}
-		if outage.Text != "" {
-			note = uncited("no writes for ").and(citedText{outage})
-		}
-	case mark == markUntested && trial == Swarm && t.Violated:
-		text = uncited("not needed")
-	case mark == markUntested:
-		text = uncited("not tested")
-	case mark == markHardlySearched:
-		text = uncited("hardly searched")
-		note = uncited(harness.Counted(runs, "run"))
+	case cell.Mark == markUndecided:
+		text = Reading{Text: "inconclusive", Folder: x.Folder}
+	case cell.Mark == markUntested && trial == Swarm && t.Violated:
+		text.Text = "not needed"
+	case cell.Mark == markUntested:
+		text.Text = "not tested"
+	case cell.Mark == markHardlySearched:
+		text.Text = "hardly searched"
+		note = harness.Counted(runs, "run")
 	case outage.Text != "":
-		text = citedText{outage}
-		note = uncited(cmp.Or(outage.Detail, "without writes"))
+		text = outage
+		note = cmp.Or(outage.Detail, "without writes")
 	case trial == Swarm && t.Search != nil:
-		text = uncited(harness.Counted(runs, "run"))
-		note = uncited("failure rate " + t.Search.bound())
+		text.Text = harness.Counted(runs, "run")
+		note = "failure rate " + t.Search.bound()
 	case trial == FlatOut:
-		text = citedText{{Text: harness.Number(int(t.Rate)) + " ops/s", Folder: x.Folder}}
+		text = Reading{Text: harness.Number(int(t.Rate)) + " ops/s", Folder: x.Folder}
 	default:
-		text = citedText{{Text: harness.Counted(runs, "run"), Folder: x.Folder}}
+		text = Reading{Text: harness.Counted(runs, "run"), Folder: x.Folder}
 	}
 
-	result := tableCell{Mark: mark, Class: mark.class(), Text: c.links(text), Note: c.links(note)}
-	if x.Anomaly != nil && !x.Anomaly.IsViolation() {
-		result.Tolerated = c.links(briefAnomaly(x.Anomaly))
+	cell.Text = []link{c.link(text)}
+	if note != "" {
+		cell.Note = []link{{Text: note}}
 	}
-	return result
+	if outage.Text != "" && text != outage {
+		cell.Beside = []link{{Text: "no writes for "}, c.link(outage)}
+	}
+	if x.Anomaly != nil && !x.Anomaly.IsViolation() {
+		cell.Tolerated = []link{c.link(briefAnomaly(x.Anomaly))}
+	}
+	return cell
 }

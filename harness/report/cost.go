@@ -31,6 +31,8 @@ func (c *Compared) summarize() {
 		runs[i] = measure(in)
 	}
 	c.chooseReadings(runs)
+	c.chooseEventualReadings()
+	c.measureServiceAtEnd(runs)
 	c.sumUpCost(runs)
 }
 

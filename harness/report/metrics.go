@@ -21,9 +21,8 @@ type Reading struct {
 	Detail string `json:"detail,omitempty"` // such as the 99th percentile beside a median
 	Folder string `json:"folder"`           // the run's directory
 
-	value    float64 // a fraction, a count or milliseconds; it orders the runs
-	hasWrong bool    // for the time that was served: some responses were incorrect
-	isSlow   bool    // for the time that was served: most of it was slow
+	value        float64 // a fraction, a count or milliseconds; it orders the runs
+	neededRepair bool    // for the time until the replicas agreed
 }
 
 // String returns the text, followed by the detail in parentheses.
@@ -50,6 +49,8 @@ const (
 	metricVendorOutage = "vendor_write_outage"
 	metricStopped      = "time_without_writes"
 	metricRecovery     = "recovery_time"
+	metricStaleness    = "staleness"
+	metricAgreement    = "time_to_agree"
 	metricReadLatency  = "read_latency"
 	metricWriteLatency = "write_latency"
 	metricAborted      = "aborted"
@@ -91,6 +92,12 @@ func (m measurement) metrics() map[string]Reading {
 
 	if lost, known := lostReading(in); known {
 		all[metricLost] = lost
+	}
+	if staleness, known := stalenessReading(in); known {
+		all[metricStaleness] = staleness
+	}
+	if agreement, known := m.agreementReading(); known {
+		all[metricAgreement] = agreement
 	}
 	if m.hasOutage {
 		all[metricOutage] = m.outageReading()
@@ -232,7 +239,7 @@ func (m measurement) outageReading() Reading {
 	switch {
 	case downtimeMS <= m.outageMS+partialSlackMS:
 		return outage
-	case m.othersDowntime(0.75) > minAvailability:
+	case m.othersDowntime(failoverPart) > minAvailability:
 		endless.Detail += ", for most clients"
 		return endless
 	}

@@ -10,32 +10,30 @@ import (
 
 // faultTerms are the words for the measured faults and for their two sides.
 type faultTerms struct {
-	Fault        string // follows "during the"
-	Hit, Others  string
-	Sides        [len(bothSides)]string // follows "on the"
-	othersWrites string
-	baseline     string // precedes the latency without faults
-	Outage       string
-	setting      string // begins the answer of a comparison
-	column       string // the title of these runs in its table
-	cause        string // follows an anomaly of these runs
+	Fault       string // follows "during the"
+	Hit, Others string
+	Sides       [len(bothSides)]string // follows "on the"
+	Outage      string
+	setting     string // begins the answer of a comparison
+	column      string // the title of these runs in its table
+	cause       string // follows an anomaly of these runs
 }
 
 var (
 	partitionTerms = faultTerms{
 		Fault: "partition", Hit: "minority", Others: "majority", Outage: "majority write outage",
 		setting: "Under a network partition", column: "partition", cause: " in a partition",
-		Sides: [...]string{"minority side", "majority side"}, othersWrites: "the majority's writes", baseline: "without a partition, ",
+		Sides: [...]string{"minority side", "majority side"},
 	}
 	anyFaultTerms = faultTerms{
 		Fault: "faults", Hit: "affected", Others: "others", Outage: "write outage of the others",
 		setting: "Under these faults", column: "faults",
-		Sides: [...]string{"affected nodes", "other nodes"}, othersWrites: "the other nodes' writes", baseline: "without faults, ",
+		Sides: [...]string{"affected nodes", "other nodes"},
 	}
 	noFaultTerms = faultTerms{
 		Fault: "load", Hit: "affected", Others: "all", Outage: "write outage",
 		setting: "Without faults", column: "no faults",
-		Sides: [...]string{"affected nodes", "nodes"}, othersWrites: "writes",
+		Sides: [...]string{"affected nodes", "nodes"},
 	}
 )
 
@@ -74,6 +72,8 @@ func metricFacts(in Input) []fact {
 		fact{terms.Outage, metrics[metricOutage].String()},
 		fact{"total time without writes", metrics[metricStopped].String()},
 		fact{"recovery time", metrics[metricRecovery].String()},
+		fact{"reads stale by up to", metrics[metricStaleness].String()},
+		fact{"replicas agreed after the heal", metrics[metricAgreement].String()},
 		fact{"writes lost", metrics[metricLost].String()},
 		fact{"read latency" + baseline, metrics[metricReadLatency].String()},
 		fact{"write latency" + baseline, metrics[metricWriteLatency].String()},

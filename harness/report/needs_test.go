@@ -49,7 +49,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 	sound.Add(held(fixtureOf(400), harness.Linearizable, harness.Linearizable))
 
 	for form, text := range forms(t, &Comparison{Targets: []*Compared{lucky}, Require: "linearizable"}) {
-		if strings.Contains(text, "✓") || strings.Contains(text, "lucky was correct") ||
+		if strings.Contains(text, "✓") || strings.Contains(text, "candidate is lucky") ||
 			!strings.Contains(text, "○ linearizable: not promised, but no violation seen") {
 			t.Errorf("%s: %s", form, text)
 		}
@@ -61,7 +61,7 @@ func TestOnlyAPromiseGetsATick(t *testing.T) {
 
 	both := Comparison{Targets: []*Compared{lucky, sound}, Require: "linearizable"}
 	both.Finish()
-	if !strings.Contains(both.Answer, " sound was correct") || strings.Contains(both.Answer, "lucky") || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
+	if both.Targets[0].verdictWord() != "correct" || strings.Contains(both.Answer, "lucky") || both.Targets[0] != sound || sound.needsText() != "✓ linearizable" {
 		t.Errorf("%s; first is %s; %s", both.Answer, both.Targets[0].Target, sound.needsText())
 	}
 }
@@ -130,7 +130,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 	down.Results.Verdict = harness.Invalid
 	down.Results.Findings = []harness.Finding{{Guarantee: harness.Recovers, Promised: true, Summary: "no call succeeded"}}
 
-	const passes, fails, open = "choose kv: it was correct", "no setting was correct: kv ", "there is no verdict for kv"
+	const passes, fails, open = "choose kv.", "no setting met the requirements.", "no setting is known to meet"
 	for name, c := range map[string]struct {
 		kind                Trial
 		run                 Input
@@ -140,7 +140,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 		"unpromised loss":  {PowerLoss, lossy(), "✗ durable", "△ Not promised. With power loss: 3 writes were lost", fails},
 		"documented loss":  {PowerLoss, excused, "✗ durable", "△ As documented. With power loss: 3 writes were lost", fails},
 		"broken promise":   {PowerLoss, brokenPromise, "✗ durable", "✗ Broken promise. With power loss: 3 writes were lost", fails},
-		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "the closest is kv: it showed no violation"},
+		"excluded, lucky":  {PowerLoss, spared, "○ durable", "no writes lost", "no setting qualifies, but kv comes closest."},
 		"inconclusive":     {PowerLoss, vacuous(400), "? durable", "With power loss: inconclusive (0 of 1 key could be read", open},
 		"no final read":    {PowerLoss, down, "? durable", "With power loss: no call succeeded", fails},
 		"lost in restart":  {Restart, lossy(), "✗ durable", "With a leader restart: 3 writes were lost", fails},
@@ -187,19 +187,19 @@ func TestARepeatDecidesWhatAWeakRunLeftOpen(t *testing.T) {
 }
 
 func TestAKnownViolationKeepsATargetFromBeingCorrect(t *testing.T) {
-	for broken, wantCorrect := range map[harness.Guarantee]bool{harness.Durable: false, harness.MonotonicReads: true} {
+	for broken, wantCorrect := range map[harness.Guarantee]bool{harness.Durable: false, harness.InOrder: true} {
 		target := targetWith("kv", withOutage(fixtureOf(400), 700))
 		target.KnownViolations = map[harness.Guarantee]string{broken: "failed in version 1"}
 		c := &Comparison{Targets: []*Compared{target}, Require: "durable"}
 		for form, text := range forms(t, c) {
-			if strings.Contains(text, "kv was correct") != wantCorrect || strings.Contains(text, "failed in version 1") == wantCorrect {
+			if strings.Contains(text, "The best candidate is kv.") != wantCorrect || strings.Contains(text, "failed in version 1") == wantCorrect {
 				t.Errorf("with a known violation of %s, the %s is: %s", broken, form, text)
 			}
 		}
 	}
 }
 
-func TestTheAnswerSaysWhatWasNotTested(t *testing.T) {
+func TestAFootnoteSaysWhatWasNotTested(t *testing.T) {
 	in := held(fixtureOf(400), harness.Durable, harness.Durable)
 	target := &Compared{Target: "kv"}
 	target.Add(in)

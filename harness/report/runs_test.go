@@ -146,8 +146,8 @@ func TestOneSuspectRunKeepsATargetFromBeingCorrect(t *testing.T) {
 		compared.Add(inconclusive)
 		comparison := Comparison{Targets: []*Compared{compared}}
 		comparison.Finish()
-		if answer := comparison.answer(); strings.Contains(answer, "no verdict for server") != c.isSuspect {
-			t.Errorf("%s: %s", name, answer)
+		if isUndecided := compared.placed.data == dataUndecided && compared.verdictWord() == "unknown"; isUndecided != c.isSuspect {
+			t.Errorf("%s: %s", name, comparison.Choices[0].Text)
 		}
 	}
 }

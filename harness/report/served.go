@@ -93,12 +93,17 @@ func (s service) tally(of side, kind availability.Kind, skipped float64) (total 
 // reading returns the fraction of the faults in which a side served one kind, however slowly, if that was tried.
 func (s service) reading(of side, kind availability.Kind) (r Reading, wasTried bool) {
 	t := s.tally(of, kind, 0)
-	served := t.Fraction(availability.Served, availability.Wrong, availability.Slow)
-	r = Reading{Text: percent(served), value: value(served), hasWrong: t[availability.Wrong] > 0, isSlow: isMostlySlow(t)}
+	served := responded(t)
+	r = Reading{Text: percent(served), value: value(served)}
 	if slow := t.Fraction(availability.Slow); isNotable(slow) {
 		r.Detail = percent(slow) + " slow"
 	}
 	return r, served != nil
+}
+
+// responded returns the fraction of the time with responses of any kind, or nil if nothing was tried.
+func responded(t availability.Tally) *float64 {
+	return t.Fraction(availability.Served, availability.Wrong, availability.Slow)
 }
 
 func isMostlySlow(t availability.Tally) bool {

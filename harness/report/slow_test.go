@@ -29,10 +29,10 @@ func afterTheHeal(time.Duration) time.Duration { return 9*time.Second + time.Mil
 func TestASlowSuccessIsShownAsSlowAndAFailureAsUnavailable(t *testing.T) {
 	slow := []string{
 		"1 partition fault 0% / 0% 0% / 0% available, but slow 100% / 100% 0% / 0%", "reads 0% (another 100% slow)", "reads 100% (100% slow)",
-		"kv ssssss ssssss oooooo", "kept consistency as well as reads (slow) and writes (slow) on the minority side", `<path class="delayed" d=`,
+		"ssssss ssssss oooooo", "served writes on both sides", `<path class="delayed" d=`,
 	}
 	unavailable := []string{
-		"1 partition fault 100% / 100% 0% / 0%", "kv ...... ...... oooooo", "gave up reads and writes on the minority side",
+		"1 partition fault 100% / 100% 0% / 0%", "kv ...... ...... oooooo", "served one side at most",
 	}
 	for name, c := range map[string]struct {
 		in           Input
@@ -112,7 +112,7 @@ func TestThePicturesDrawSlowResponsesApart(t *testing.T) {
 
 	c := &Comparison{Targets: []*Compared{targetWith("kv", in)}}
 	c.Finish()
-	reads := c.picture()[0].Rows[0].Sides[hitSide].Strips[0]
+	reads := c.picture()[0][0].Sides[hitSide].Strips[0]
 	if reads.Paths[0] != "" || reads.Paths[3] != "M10 0h80v1h-80z" || reads.Served.Text != "100%" {
 		t.Errorf("the comparison has %+v", reads)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
@@ -16,22 +15,29 @@ type tradeoff struct {
 	missed    []string // performance requirements
 }
 
-// knownViolationMark refers to the legend of the terminal's table, because the runs in the table do not show the violation.
-const knownViolationMark = "†"
-
-// groups has the name of each verdict, a shorter one for the terminal, its mark, and the class that gives it a color.
-var groups = [...]struct {
-	name, brief string
-	mark        mark
-	class       string
+// verdictLabels has the word and the mark of each verdict. What went wrong is on the map, or in a footnote.
+var verdictLabels = [...]struct {
+	word string
+	mark mark
 }{
-	correctness.Correct:        {"Correct", "correct", markKept, "valid"},
-	correctness.KeptUnpromised: {"Kept, but not promised", "unpromised", markUnpromised, "slow"},
-	correctness.KnownIncorrect: {"Known violation", "incorrect" + knownViolationMark, markViolated, "allowed"},
-	correctness.Incorrect:      {"Incorrect results", "incorrect", markViolated, "allowed"},
-	correctness.LostData:       {"Lost writes", "lost writes", markViolated, "violation"},
-	correctness.NoVerdict:      {"No verdict", "no verdict", markUndecided, "unknown"},
-	correctness.DidNotRun:      {"Did not run", "did not run", markUndecided, "unknown"},
+	correctness.Correct:        {"correct", markKept},
+	correctness.KeptUnpromised: {"unpromised", markUnpromised},
+	correctness.KnownIncorrect: {"violated", markViolated},
+	correctness.Incorrect:      {"violated", markViolated},
+	correctness.LostData:       {"violated", markViolated},
+	correctness.NoVerdict:      {"unknown", markUndecided},
+	correctness.DidNotRun:      {"unknown", markUndecided},
+}
+
+func (c *Compared) verdictWord() string { return verdictLabels[c.assessed.Verdict].word }
+
+// tradeoffText is the name, the position and the outage of a target, for the JSON.
+func (c *Compared) tradeoffText() string {
+	text := targetName(c.Target) + ": " + lower(c.placed.title())
+	if outage, hasSides := c.Metrics[metricOutage]; hasSides {
+		text += " · write outage " + outage.String()
+	}
+	return text + "."
 }
 
 func (c *Comparison) tradeoffOf(t *Compared) tradeoff {
@@ -60,11 +66,7 @@ func (c *Comparison) servesInTime(t *Compared) bool {
 	return !math.IsInf(outage.value, 1)
 }
 
-func (c *Compared) unpromisedText() string {
-	return "does not promise the " + clean(strings.Join(c.assessed.Unpromised(), " or "), 200) + " guarantee"
-}
-
-// compareResults orders targets by their group, and then by whether they met the availability need.
+// compareResults orders targets by their verdict, and then by whether they met the availability need.
 func compareResults(a, b *Compared) int {
 	rank := func(t *Compared) int {
 		if t.tradeoff.available {

@@ -71,25 +71,25 @@ func screenOf(t *testing.T, c *Comparison) string {
 	return b.String()
 }
 
-func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
+// caveats returns the footnotes of a target in a finished comparison.
+func caveats(c *Comparison, target *Compared) string {
+	var texts []string
+	for _, number := range target.footnotes {
+		texts = append(texts, c.footnotes[number-1])
+	}
+	return strings.Join(texts, " ")
+}
+
+func TestTheHeadlineNamesTheChoice(t *testing.T) {
 	c := everyTradeoff()
-	latency := c.Targets[0].Metrics[metricWriteLatency].Text
-	const gaveUp = " gave up reads and writes on the minority side; it kept consistency, and the majority's writes paused for "
-	full := forms(t, c)["text"]
-	for _, want := range []string{
-		"For sessions, choose quick: it was correct, with a write outage of 1.6 s. - quick" + gaveUp + "1.6 s; without a partition, " +
-			"a write takes " + latency + ". It was correct, also in 30 simulated runs.",
-		"- slow" + gaveUp + "2.5 s", "but exceeded the limit of 2 s. - stalled gave up",
-		"but was down until the partition healed and was not searched. - lossy gave up durability (it lost 3 writes in a partition)",
-	} {
-		if !strings.Contains(full, want) {
-			t.Errorf("%q is missing from:\n%s", want, full)
-		}
+	slow := c.Targets[1]
+	if c.Answer != "For sessions, choose quick." || caveats(c, c.Targets[0]) != "" || caveats(c, slow) != "Exceeded the outage limit of 2 s." {
+		t.Errorf("the headline is %q, and the footnotes are %q", c.Answer, c.footnotes)
 	}
 	if screen := screenOf(t, c); !strings.Contains(screen, "Non-default timeouts") {
 		t.Errorf("the screen hides the timeouts:\n%s", screen)
 	}
-	if slow := c.Targets[1]; *slow.Available || len(slow.Needs) != 1 || !slow.Needs["durable"] {
+	if *slow.Available || len(slow.Needs) != 1 || !slow.Needs["durable"] {
 		t.Errorf("the availability need must not be a requirement: available %v, needs %v", *slow.Available, slow.Needs)
 	}
 	for form, text := range forms(t, c) {
@@ -103,13 +103,14 @@ func TestTheHeadlineStatesTheTradeoff(t *testing.T) {
 	}
 
 	c.MaxOutageMS = 0
-	c.Targets[0].Overrides = []harness.Override{{Name: "ttl", Value: "20", Default: "30", Timeout: true}}
-	c.Finish()
-	if text := c.Choices[0].Text; !strings.Contains(text, "paused for 1.6 s at ttl=20 (default 30);") {
-		t.Errorf("with a shortened timeout: %s", text)
-	}
-	if want := "For sessions, choose quick or slow: they were correct, with write outages of 1.6 s at ttl=20 (default 30) and 2.5 s."; c.Answer != want {
+	if c.Finish(); c.Answer != "For sessions, choose quick or slow." {
 		t.Errorf("without a limit: %s", c.Answer)
+	}
+	for _, name := range []string{"third", "fourth"} {
+		c.Targets = append(c.Targets, searched(targetWith(name, withOutage(fixtureOf(400), 2600))))
+	}
+	if c.Finish(); c.Answer != "For sessions, choose quick, slow or 2 others." {
+		t.Errorf("with four choices: %s", c.Answer)
 	}
 }
 
@@ -132,18 +133,37 @@ func TestTheHeadlineInSpecialCases(t *testing.T) {
 	stale := withOutage(allowed(400), 100)
 	stale.Results.Checks[0].Weaker = map[harness.Guarantee]harness.Validity{harness.Durable: harness.Valid}
 
+	const closest = "No setting qualifies, but kv comes closest. "
 	for want, in := range map[string]Input{
-		`partition, kv was correct, but was down until the partition healed\.`:   sharded,
-		`partition, kv was correct, with .* <300 ms, but missed available=99%\.`: slow,
-		`partition, no setting was correct\. kv gave up durability`:              stoppedEarly,
-		`kv was correct, .* It returned 3 stale reads .*allow`:                   stale,
-		`^Without faults, kv was correct\. kv kept consistency; a write takes`:   faultless(),
-		`partition, there is no verdict for kv\. kv has no verdict: `:            vacuous(400),
+		closest + `kv: consistent .* write outage >.*until healed`:                     sharded,
+		closest + `kv: consistent .* <300 ms\. Missed available=99%\.`:                 slow,
+		`No setting met the requirements\. kv: lost writes\. No run measured both`:     stoppedEarly,
+		`The best candidate is kv\. kv: stale or wrong`:                                stale,
+		`The best candidate is kv\. kv: consistent\.$`:                                 faultless(),
+		`No setting is known to meet the requirements\. kv: undecided\. No conclusive`: vacuous(400),
 	} {
-		c := Comparison{Targets: []*Compared{targetWith("kv", in)}, MaxOutageMS: 60_000}
+		c := Comparison{Targets: []*Compared{targetWith("kv", in)}, Require: "durable", MaxOutageMS: 60_000}
 		forms(t, &c)
 		if got := c.Answer + " " + c.Choices[0].Text; !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+}
+
+func TestWithoutRequirementsThereIsNoVerdict(t *testing.T) {
+	for want, runs := range map[string][]Input{
+		"Under a network partition, 1 of 2 settings stayed consistent.":     {usualPartition(minority{}), lossy()},
+		"Under a network partition, no setting was shown to be consistent.": {vacuous(400), lossy()},
+		"Under a network partition, no setting has a result.":               {vacuous(400)},
+		"Without faults, 1 of 1 setting stayed consistent.":                 {faultless()},
+	} {
+		c := &Comparison{}
+		for i, in := range runs {
+			c.Targets = append(c.Targets, targetWith(fmt.Sprint("kv", i), in))
+		}
+		c.Finish()
+		if screen := screenOf(t, c); c.Answer != want || strings.Contains(screen, "verdict") || strings.Contains(screen, "violated") {
+			t.Errorf("want %q, got:\n%s", want, screen)
 		}
 	}
 }
@@ -160,24 +180,34 @@ func inRegions(in Input) Input {
 }
 
 func TestAComparisonFitsOnAScreen(t *testing.T) {
-	var c Comparison
+	var plain, detailed Comparison
 	for i := range 12 {
-		target := targetWith(fmt.Sprint("postgres/patroni-", i), inRegions(withOutage(lossy(), 0.5)))
-		target.Overrides = []harness.Override{{Name: "ttl", Value: fmt.Sprint(i), Default: "30", Timeout: true}}
-		c.Targets = append(c.Targets, target)
-		c.Finish()
+		name := fmt.Sprint("postgres/patroni-", i)
+		timeout := []harness.Override{{Name: "ttl", Value: fmt.Sprint(i), Default: "30", Timeout: true}}
+		plain.Targets = append(plain.Targets, targetWith(name, withOutage(fixtureOf(400), 0.5)))
+		detailed.Targets = append(detailed.Targets, targetWith(name, inRegions(withOutage(lossy(), 0.5))))
 
-		text := screenOf(t, &c)
-		if strings.Count(text, "\n") >= screenLines || !strings.Contains(text, target.Target) || !strings.Contains(text, "Non-default timeouts") {
+		for _, c := range []*Comparison{&plain, &detailed} {
+			c.Require = "durable"
+			c.Targets[i].Overrides = timeout
+			c.Finish()
+			text := screenOf(t, c)
+			if !strings.Contains(text, name) || !strings.Contains(text, "Non-default timeouts") {
+				t.Errorf("%d targets:\n%s", i+1, text)
+			}
+			for line := range strings.SplitSeq(text, "\n") {
+				if cells(line) > 80 {
+					t.Errorf("wider than 80 columns: %s", line)
+				}
+			}
+		}
+
+		// Only the further tables, which have a row for each setting too, may exceed the screen.
+		if text := screenOf(t, &plain); strings.Count(text, "\n") >= screenLines {
 			t.Errorf("%d targets:\n%s", i+1, text)
 		}
-		if i < 5 && !strings.Contains(text, "*<1/70  70/140  141/211") {
-			t.Errorf("%d targets leave no room for the regions:\n%s", i+1, text)
-		}
-		for line := range strings.SplitSeq(text, "\n") {
-			if cells(line) > 80 {
-				t.Errorf("wider than 80 columns: %s", line)
-			}
+		if text := screenOf(t, &detailed); !strings.Contains(text, "*<1/70  70/140  141/211") || !strings.Contains(text, "reads stale") {
+			t.Errorf("%d targets lack a table:\n%s", i+1, text)
 		}
 	}
 }
@@ -202,8 +232,8 @@ func TestEveryNumberIsOnThePageThatItLinksTo(t *testing.T) {
 			t.Errorf("%s is not on the page of %s: %s", link[2], link[1], metrics[link[1]])
 		}
 	}
-	if !strings.Contains(page, `href="quick-1/report.html">1.6 s</a>`) {
-		t.Error("the headline does not link to the run with the median outage")
+	if !strings.Contains(page, `href="quick-1/report.html#metrics">1.6 s</a></span></div>`) {
+		t.Error("the map does not link to the run with the median outage")
 	}
 }
 
@@ -266,14 +296,14 @@ func TestAToleratedLossDoesNotHideABrokenRequirement(t *testing.T) {
 	in.Results.Findings = append(in.Results.Findings, harness.Finding{Name: "missed own write", Guarantee: harness.ReadYourWrites, Count: 1})
 	target.AddTrial(PowerLoss, in)
 
-	c := Comparison{Targets: []*Compared{target}}
+	c := &Comparison{Targets: []*Compared{target}, Require: "read-your-writes"}
 	c.Finish()
-	if !strings.Contains(c.Answer, "no setting was correct") || !strings.Contains(target.Tradeoff, "missed own write") {
-		t.Error(c.Answer, target.Tradeoff)
+	if cell := c.markedCell(target, PowerLoss).String(); !target.Violated || !strings.Contains(cell, "missed own write") {
+		t.Error(c.Answer, cell)
 	}
 }
 
-func TestTheHeadlineAndTheRowCiteTheSameRun(t *testing.T) {
+func TestTheMapAndTheRowCiteTheSameRun(t *testing.T) {
 	larger, worse := allowed(400), allowed(400)
 	larger.Results.Findings[0].Count = 10
 	worse.Results.Findings = append(worse.Results.Findings, harness.Finding{Name: "missed own write", Guarantee: harness.ReadYourWrites, Count: 1})
@@ -281,7 +311,7 @@ func TestTheHeadlineAndTheRowCiteTheSameRun(t *testing.T) {
 
 	c := Comparison{Targets: []*Compared{target}}
 	c.Finish()
-	if target.Shown != "kv-1" || !strings.Contains(target.Tradeoff, "3 stale reads") {
-		t.Error(target.Shown, target.Tradeoff)
+	if cell := c.markedCell(target, ownFaults).String(); target.Shown != "kv-1" || target.placed.evidence != "kv-1" || !strings.Contains(cell, "3 stale reads") {
+		t.Error(target.Shown, target.placed.evidence, cell)
 	}
 }

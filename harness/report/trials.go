@@ -22,6 +22,7 @@ const (
 	HungDisk         = Trial(correctness.HungDisk)         // the leader's disk hangs for much longer than a failover
 	PartialPartition = Trial(correctness.PartialPartition) // for as long, the leader and a follower cannot reach each other
 	VendorTimeouts   = Trial(correctness.VendorTimeouts)   // the partition again, without the timeouts that capsize has shortened
+	IdleAfterHeal    = Trial(correctness.IdleAfterHeal)    // the partition again, with a load that ends at the heal, so that replicas can agree
 )
 
 // IsKnown reports whether this version of capsize has the kind of run. The zero value stands for the comparison's own faults.
@@ -41,6 +42,7 @@ var trialWords = []struct {
 	{HungDisk, "hung disk", " while a disk hung"},
 	{PartialPartition, "partial partition", " in a partial partition"},
 	{VendorTimeouts, "vendor's timeouts", " with the vendor's timeouts"},
+	{IdleAfterHeal, "idle afterwards", " with no load after the heal"},
 	{FlatOut, "maximum load", " at maximum load"},
 	{Swarm, "search", " in a simulated run"},
 }
@@ -108,6 +110,10 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 	c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	if kind == FlatOut && correctness.IsConclusive(r) {
 		c.Rate = throughput(in)
+	}
+
+	if kind == IdleAfterHeal {
+		c.idleRuns = append(c.idleRuns, in)
 	}
 
 	result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()

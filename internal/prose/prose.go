@@ -4,10 +4,15 @@ package prose
 import "strings"
 
 // And joins items as a sentence does: "n1, n2 and n3". It returns "" for no items.
-func And(items []string) string {
+func And(items []string) string { return join(items, " and ") }
+
+// Or joins alternatives: "n1, n2 or n3".
+func Or(items []string) string { return join(items, " or ") }
+
+func join(items []string, conjunction string) string {
 	if len(items) < 2 {
 		return strings.Join(items, "")
 	}
 	last := len(items) - 1
-	return strings.Join(items[:last], ", ") + " and " + items[last]
+	return strings.Join(items[:last], ", ") + conjunction + items[last]
 }

@@ -20,18 +20,22 @@ const (
 	HungDisk         Kind = "a hung disk"
 	PartialPartition Kind = "a partial partition"
 	VendorTimeouts   Kind = "the vendor's timeouts"
+	IdleAfterHeal    Kind = "no load after the heal"
 	FlatOut          Kind = "maximum load"
 	Swarm            Kind = "a simulated swarm"
 )
 
 // Kinds has every kind, in the order of a comparison's columns.
-var Kinds = []Kind{OwnFaults, Restart, PowerLoss, ClockSkew, HungDisk, PartialPartition, VendorTimeouts, FlatOut, Swarm}
+var Kinds = []Kind{OwnFaults, Restart, PowerLoss, ClockSkew, HungDisk, PartialPartition, VendorTimeouts, IdleAfterHeal, FlatOut, Swarm}
 
 // IsFault reports whether the runs test the requirements under one kind of fault. A setting has no verdict unless one of them is
 // conclusive. The other kinds measure or search, and affect the verdict only with what they find.
 func (k Kind) IsFault() bool {
 	return k == OwnFaults || k == Restart || k == PowerLoss || k == ClockSkew
 }
+
+// HasOwnFaults reports whether the runs have the comparison's own faults, though perhaps with other timeouts or a shorter load.
+func (k Kind) HasOwnFaults() bool { return k == OwnFaults || k == VendorTimeouts || k == IdleAfterHeal }
 
 // IsLasting reports whether the runs have a fault that lasts much longer than a failover.
 func (k Kind) IsLasting() bool { return k == HungDisk || k == PartialPartition }

@@ -19,7 +19,7 @@ const (
 	maxModuleZip   = 6_000_000
 	maxFile        = 300_000
 	maxGalleryFile = 2_000_000
-	maxGallery     = 20_000_000
+	maxGallery     = 25_000_000
 )
 
 const maxGalleryFiles = 1000

@@ -90,19 +90,19 @@ func testCommands(t *testing.T, s subject) {
 		c.expect(violation, unconfirmed)
 		c.expectJUnit(c.out)
 	})
-	const incorrect, noVerdict = `no setting was correct`, `there is no verdict for .*(unconfirmed finding|inotify_init1)`
+	const noVerdict = `(no setting has a result|No setting is known to meet).*(unconfirmed finding|inotify_init1)`
 	t.Run("compare", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) { c.capsize("compare", c.planFile, "--runs", runs, "--page", "") })
 		if !s.unsimulated {
 			c.want = exitcode.Valid // a comparison fails only for what the user requires
 		}
-		c.expect(incorrect, noVerdict)
+		c.expect(`Broke its promise|Crashed or did not recover|no setting stayed consistent`, noVerdict)
 	})
 	t.Run("compare with a requirement", func(t *testing.T) {
 		c := untilShown(t, s, func(c *call) {
 			c.capsize("compare", c.planFile, "--runs", runs, "--require", string(broken), "--page", "")
 		})
-		c.expect(incorrect, noVerdict)
+		c.expect(`No setting met the requirements`, noVerdict)
 		c.expectJUnit(c.shown.Dir)
 	})
 	t.Run("go test", func(t *testing.T) {

@@ -24,7 +24,7 @@ var readmeSteps = []readmeStep{
 	{prefix: "doctor", pattern: "✓ test your system"},
 	{prefix: "trust", pattern: "trusted sentinel.yaml"},
 	{prefix: "run sentinel", exit: exitcode.Violation, pattern: "VIOLATION sentinel: .* writes were lost .* was partitioned"},
-	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "redis served both sides"},
+	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "Lost writes · served writes on both sides redis"},
 	{prefix: "repro", isNightly: true, exit: exitcode.Violation, pattern: "occurred in simulation .* lost write"},
 	{prefix: "why", isNightly: true, pattern: "lost write .* partition:redis.leader"},
 	{prefix: "nightly", shortened: "--runs 1", isNightly: true, pattern: "Nightly run of"},

@@ -164,7 +164,7 @@ func TestComparisonForAUse(t *testing.T) {
 	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --failover 10ms --full",
 		"--appendonly yes", "--appendonly yes --appendfsync no").Replace(example(t, "programs.md", "--speaks redis"))
 	newProject(t, "redis-server").typed(line, 1,
-		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no setting was correct")
+		"✗ durable", "With power loss:", "writes were lost", "With maximum load:", "For sessions, no setting met the requirements")
 }
 
 func (p project) logWritesBeforeTheFault() {

@@ -54,6 +54,7 @@ func Run(ctx context.Context, r *runner.Runner, o Options) (*comparefile.File, e
 	}
 
 	trials := m.trials(setups)
+	m.announce(trials, setups)
 	err = m.runTrials(ctx, trials)
 	if err == nil && ctx.Err() == nil {
 		err = m.repeatInconclusive(ctx, trials)
@@ -62,7 +63,7 @@ func Run(ctx context.Context, r *runner.Runner, o Options) (*comparefile.File, e
 		err = m.searchSetups(ctx, setups)
 	}
 	if err == nil && ctx.Err() == nil {
-		err = m.runWithVendorTimeouts(ctx, setups)
+		err = m.runFollowUps(ctx, setups)
 	}
 	return m.Stored, err
 }

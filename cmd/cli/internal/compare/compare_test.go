@@ -28,10 +28,11 @@ func TestARowSaysThatItIsIncompleteOrOfAnotherDay(t *testing.T) {
 
 func TestTheCommandOfAnExtendedComparisonRepeatsEveryRow(t *testing.T) {
 	rows := []*comparefile.Row{{Target: "zookeeper", Product: "zookeeper"}, {Target: "zookeeper/sync-read", Product: "zookeeper", Rung: 1}}
+	rows = append(rows, &comparefile.Row{Target: "zookeeper/weak", Product: "zookeeper", IsWeaker: true})
 	m := comparison{Options: Options{Stored: &comparefile.File{Command: "capsize compare zookeeper --runs 3", Rows: rows}}}
 	for added, want := range map[string]string{
 		"etcd":                   "capsize compare zookeeper etcd --runs 3",
-		"zookeeper,forceSync=no": "capsize compare zookeeper zookeeper,forceSync=no zookeeper/sync-read --runs 3",
+		"zookeeper,forceSync=no": "capsize compare zookeeper zookeeper,forceSync=no zookeeper/sync-read zookeeper/weak --runs 3",
 	} {
 		if got := m.extendedCommand(cmdline.New("compare", added).With("runs", 1).With("budget", "0s")).String(); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -2,15 +2,16 @@ package compare
 
 import (
 	"context"
+	"fmt"
 	"reflect"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 )
 
-// runWithVendorTimeouts repeats the partition of each setting that could be recommended, if capsize has shortened its timeouts. A reader
-// who does not copy those timeouts gets this outage.
-func (m *comparison) runWithVendorTimeouts(ctx context.Context, setups []*setup) error {
+// runFollowUps repeats the partition of each setting whose results so far leave a question open.
+func (m *comparison) runFollowUps(ctx context.Context, setups []*setup) error {
 	soFar, err := m.targetsSoFar()
 	if err != nil {
 		return err
@@ -18,8 +19,13 @@ func (m *comparison) runWithVendorTimeouts(ctx context.Context, setups []*setup)
 
 	var trials []*trial
 	for _, s := range setups {
-		_, withVerdict := s.row.Count(report.VendorTimeouts)
-		if s.hasChosenFaults || withVerdict > 0 || !soFar[s.name].NeedsVendorTimeouts() {
+		if s.hasChosenFaults {
+			continue
+		}
+		if soFar[s.name].NeedsIdleAfterHeal() && s.lacks(report.IdleAfterHeal) && m.comparesReplicas(s) {
+			trials = append(trials, s.planFurther(report.IdleAfterHeal, s.endingAtHeal()))
+		}
+		if !soFar[s.name].NeedsVendorTimeouts() || !s.lacks(report.VendorTimeouts) {
 			continue
 		}
 		vendor, differs, err := m.vendorSetup(s)
@@ -30,11 +36,36 @@ func (m *comparison) runWithVendorTimeouts(ctx context.Context, setups []*setup)
 			trials = append(trials, vendor.planFurther(report.VendorTimeouts, vendor.plan))
 		}
 	}
+	if len(trials) == 0 {
+		return nil
+	}
 
+	fmt.Fprintf(m.runner.Display.Log(), "starting %s\n", harness.Counted(len(trials), "follow-up run"))
 	if err := m.runTrials(ctx, trials); err != nil || ctx.Err() != nil {
 		return err
 	}
 	return m.repeatInconclusive(ctx, trials)
+}
+
+// lacks reports whether no run of a kind has had a verdict.
+func (s *setup) lacks(kind report.Trial) bool {
+	_, withVerdict := s.row.Count(kind)
+	return withVerdict == 0
+}
+
+// comparesReplicas reports whether the workload has data on which replicas can agree, unlike a queue or a lock.
+func (m *comparison) comparesReplicas(s *setup) bool {
+	workload, _ := m.runner.Parts.Workload(s.plan.Workload) // it was resolved before
+	return harness.Convergence(workload.Checker) != nil
+}
+
+// endingAtHeal returns the setup's plan without the load after the last fault. Replicas that still receive writes never agree.
+func (s *setup) endingAtHeal() plans.Plan {
+	p := s.plan
+	p.Require = guaranteesIn(p.Require)
+	last := p.Schedule[len(p.Schedule)-1]
+	p.TimeLimit = last.At + last.For
+	return p
 }
 
 // vendorSetup returns a setup with the vendor's timeouts, and with a partition that is long enough for them. It does not differ if the user

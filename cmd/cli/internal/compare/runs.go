@@ -56,7 +56,7 @@ func (m *comparison) trials(setups []*setup) []*trial {
 
 	for _, s := range setups {
 		for _, further := range s.furtherRuns(m.Use) {
-			if _, withVerdict := s.row.Count(further.kind); withVerdict == 0 {
+			if s.lacks(further.kind) {
 				all = append(all, s.planFurther(further.kind, further.plan))
 			}
 		}
@@ -124,10 +124,7 @@ func (m *comparison) runTrials(ctx context.Context, trials []*trial) (refused er
 	if err := m.Stored.Save(); err != nil {
 		return err
 	}
-	queue := inStartOrder(trials)
-	jobs := cmp.Or(m.Jobs, usualJobs())
-	table := timetable.New(slice.Map(queue, (*trial).timing), jobs)
-	m.announce(queue, table)
+	queue, table := m.timetableOf(trials)
 
 	next := func() (pool.Job, bool) {
 		if refused != nil {
@@ -148,7 +145,7 @@ func (m *comparison) runTrials(ctx context.Context, trials []*trial) (refused er
 	}
 	began := time.Now()
 	progress := func() runner.Progress { return trialProgress(queue, table, began, time.Now()) }
-	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: jobs, Progress: progress}
+	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: m.jobs(), Progress: progress}
 	_ = m.runner.Batch(ctx, options, next, done) // the exit code reports an interrupt
 	return refused
 }
@@ -170,13 +167,48 @@ func inStartOrder(trials []*trial) []*trial {
 	return queue
 }
 
-func (m *comparison) announce(trials []*trial, table *timetable.Timetable) {
-	if !slices.ContainsFunc(trials, func(t *trial) bool { return !t.isSimulated() }) {
-		fmt.Fprintf(m.runner.Display.Log(), "starting %s\n", harness.Counted(len(trials), "simulated run"))
-		return
+// timetableOf returns some runs in the order in which they start, and their timetable.
+func (m *comparison) timetableOf(trials []*trial) ([]*trial, *timetable.Timetable) {
+	queue := inStartOrder(trials)
+	return queue, timetable.New(slice.Map(queue, (*trial).timing), m.jobs())
+}
+
+func (m *comparison) jobs() int { return cmp.Or(m.Jobs, usualJobs()) }
+
+// estimate returns how long the comparison will take. The first runs decide which settings are searched and get a follow-up.
+func (m *comparison) estimate(trials []*trial, setups []*setup) (least, most time.Duration) {
+	lengthOf := func(some []*trial) time.Duration {
+		_, table := m.timetableOf(some)
+		return table.Remaining(time.Now()).Round(time.Second)
 	}
-	estimate := table.Remaining(time.Now()).Round(time.Second)
-	fmt.Fprintf(m.runner.Display.Log(), "starting %s; estimated time: %s\n", harness.Counted(len(trials), "run"), harness.HowLong(estimate))
+	var followUps []*trial
+	var search time.Duration
+	for _, s := range setups {
+		if !s.hasChosenFaults {
+			followUps = append(followUps, &trial{plan: s.plan, setup: s})
+		}
+		if m.maySearch(s) {
+			search = m.Budget
+		}
+	}
+	least = lengthOf(trials)
+	return least, least + lengthOf(followUps) + search
+}
+
+func (m *comparison) announce(trials []*trial, setups []*setup) {
+	if len(trials) == 0 {
+		return // the search and the follow-ups announce themselves
+	}
+	noun := "simulated run"
+	if slices.ContainsFunc(setups, func(s *setup) bool { return !s.isSimulated() }) {
+		noun = "run"
+	}
+	least, most := m.estimate(trials, setups)
+	text := harness.HowLong(least)
+	if most > least {
+		text += " to " + harness.HowLong(most)
+	}
+	fmt.Fprintf(m.runner.Display.Log(), "starting %s; estimated time: %s\n", harness.Counted(len(trials), noun), text)
 }
 
 // maxActiveShown keeps the live view within a small terminal.

@@ -43,9 +43,13 @@ func (s *swarmSearch) committed() time.Duration {
 	return s.spent + time.Duration(s.started-s.ended)*s.average()
 }
 
+func (m *comparison) maySearch(s *setup) bool {
+	return m.Budget > 0 && (!s.hasChosenFaults || m.HasBudget)
+}
+
 // searchSetups simulates swarms of the targets that no run has refuted yet, until the budget is used up.
 func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
-	setups = slices.DeleteFunc(slices.Clone(setups), func(s *setup) bool { return m.Budget == 0 || s.hasChosenFaults && !m.HasBudget })
+	setups = slices.DeleteFunc(slices.Clone(setups), func(s *setup) bool { return !m.maySearch(s) })
 	if len(setups) == 0 {
 		return nil
 	}

@@ -54,9 +54,8 @@ func (m *comparison) chooseSetups(ctx context.Context) ([]*setup, error) {
 		return nil, err
 	}
 	flags := m.Conditions
-	flags.Workload = cmp.Or(flags.Workload, m.Use.workload)
 	flags.Require = m.requirementsOf(setups)
-	if !m.hasReads(cmp.Or(flags.Workload, m.shared.Workload, m.usualWorkload())) {
+	if !m.hasReads(cmp.Or(flags.Workload, m.Use.workload, m.shared.Workload, m.usualWorkload())) {
 		setups = slices.DeleteFunc(setups, func(s *setup) bool { return s.isWeaker })
 	}
 
@@ -64,6 +63,7 @@ func (m *comparison) chooseSetups(ctx context.Context) ([]*setup, error) {
 		if !s.isFromFile {
 			s.plan = s.plan.Under(m.shared)
 		}
+		flags.Workload = cmp.Or(m.Conditions.Workload, m.Use.workloadFor(m.runner.Parts, s.plan.Target))
 		s.plan = flags.Under(s.plan)
 		var err error
 		if s.plan, err = m.runner.Prepare(ctx, s.plan); err != nil {

@@ -119,7 +119,7 @@ func TestADefaultSettingIsFollowedByItsLadder(t *testing.T) {
 		{"nats-kv@2.10.22", "", "nats-kv@2.10.22 in nats-kv@2.10.22"},
 		{"redis.yaml", "", "redis in "},
 		{"", "money", "postgres/read-committed in postgres; postgres/patroni in postgres; 1 postgres/patroni-sync in postgres; " +
-			"mariadb in mariadb; 1 mariadb/sync-wait in mariadb"},
+			"mariadb in mariadb; 1 mariadb/sync-wait in mariadb; mongodb in mongodb; 1 mongodb/linearizable in mongodb"},
 	} {
 		_, trials := trialsOf(t, c.targets, Options{Use: useNamed(c.use)})
 		var rows []string
@@ -242,7 +242,7 @@ func TestQueuesExistBeforeThePartition(t *testing.T) {
 		targets, use, workload string
 		want                   bool
 	}{
-		{"", "queues", "", true},
+		{"rabbitmq nats-stream redis postgres/patroni", "queues", "", true},
 		{"rabbitmq redis", "", "queue", true},
 		{"lazy.yaml nats-stream", "queues", "", false},
 		{"", "sessions", "", false},

@@ -67,7 +67,7 @@ func (m *comparison) extendedCommand(addition cmdline.Command) cmdline.Command {
 	}
 	for _, row := range m.Stored.Rows { // a second setting of a product suppresses its ladder, whose settings must then be named
 		named := slices.DeleteFunc(slices.Clone(all.Args), func(arg string) bool { return productOf(arg) != row.Product })
-		if row.Rung > 0 && len(named) > 1 && !slices.Contains(named, row.Target) {
+		if (row.Rung > 0 || row.IsWeaker) && len(named) > 1 && !slices.Contains(named, row.Target) {
 			all.Args = append(slices.Clip(all.Args), row.Target)
 		}
 	}

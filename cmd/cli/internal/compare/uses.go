@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,8 @@ import (
 // use is what people want a datastore for.
 type use struct {
 	Name, workload, require string
+	// otherWorkload is for a target that lacks the workload, but serves the same purpose in another way.
+	otherWorkload string
 	// maxOutage is the availability need: how soon the majority side must serve writes again. It does not affect the exit code.
 	maxOutage time.Duration
 	rate      float64
@@ -32,15 +35,15 @@ var uses = []use{
 	},
 	{
 		Name: "sessions", workload: DefaultWorkload, require: "read-your-writes,durable", maxOutage: 5 * time.Second, rate: 200,
-		targets: []string{"redis", "valkey", "etcd", "postgres/patroni"},
+		targets: []string{"redis", "valkey", "etcd", "postgres/patroni", "mongodb/causal", "cassandra"},
 	},
 	{
-		Name: "queues", workload: "unordered-queue", require: "durable", maxOutage: 30 * time.Second, rate: 50,
-		targets: []string{"rabbitmq", "nats-stream", "redis", "postgres/patroni"},
+		Name: "queues", workload: "unordered-queue", otherWorkload: "consumer-group", require: "durable", maxOutage: 30 * time.Second, rate: 50,
+		targets: []string{"rabbitmq", "nats-stream", "redis", "postgres/patroni", "kafka"},
 	},
 	{
 		Name: "money", workload: "list-append", require: "snapshot-isolation,durable", maxOutage: time.Minute, rate: 100,
-		targets: []string{"postgres/read-committed", "postgres/patroni", "mariadb"},
+		targets: []string{"postgres/read-committed", "postgres/patroni", "mariadb", "mongodb"},
 	},
 }
 
@@ -56,6 +59,19 @@ func FindUse(name string) (use, error) {
 		return found, advice.Refuse("%v", err).Try("--for " + strings.Join(UseNames(), ", or "))
 	}
 	return found, nil
+}
+
+// workloadFor returns the workload with which a use tests a target, or "" without a use.
+func (u use) workloadFor(parts plans.Parts, name string) string {
+	target, err := parts.Target(name)
+	if err != nil {
+		return u.workload // it is a program, or resolving its plan reports the error
+	}
+	served := parts.ServedBy(target)
+	if !slices.Contains(served, u.workload) && slices.Contains(served, u.otherWorkload) {
+		return u.otherWorkload
+	}
+	return u.workload
 }
 
 // The further runs for a use.

@@ -101,3 +101,36 @@ func TestThePlanOfLocksHasAShortRestart(t *testing.T) {
 	}
 	t.Errorf("none of its %d tests restarts PostgreSQL for %v", len(all), shortRestart)
 }
+
+func TestKafkaIsAQueueThroughItsConsumerGroups(t *testing.T) {
+	_, trials := trialsOf(t, "", Options{Use: useNamed("queues")})
+	workloads := map[string]string{}
+	for _, trial := range trials {
+		workloads[trial.setup.name] = trial.plan.Workload
+	}
+	if workloads["kafka"] != "consumer-group" || workloads["kafka/fsync"] != "consumer-group" || workloads["rabbitmq"] != "unordered-queue" {
+		t.Errorf("the workloads are %v", workloads)
+	}
+}
+
+func TestTheIdleRunEndsAtTheHeal(t *testing.T) {
+	_, trials := trialsOf(t, "redis/wait redis", Options{Conditions: plans.Plan{Require: "durable,recovery=5s"}})
+	idle := trials[0].setup.endingAtHeal()
+	if partition := idle.Schedule[0]; idle.TimeLimit != partition.At+partition.For || idle.Require != "durable" {
+		t.Errorf("the plan is:\n%s", idle.Text())
+	}
+}
+
+func TestTheEstimateIncludesTheSearchAndTheFollowUps(t *testing.T) {
+	estimate := func(o Options) (least, most time.Duration) {
+		m, trials := trialsOf(t, "raft lww", o)
+		return m.estimate(trials, []*setup{trials[0].setup, trials[1].setup})
+	}
+	least, most := estimate(Options{Runs: 3})
+	if _, searching := estimate(Options{Runs: 3, Budget: time.Hour}); least <= 0 || most <= least || searching != most+time.Hour {
+		t.Errorf("%v to %v, and up to %v with a search", least, most, searching)
+	}
+	if least, most := estimate(Options{Budget: time.Hour, Conditions: plans.Plan{Nemesis: "pause"}}); most != least {
+		t.Errorf("with chosen faults: %v to %v", least, most)
+	}
+}
