@@ -584,7 +584,7 @@ func (p *galleryPage) checkChoice() {
 	var shown []string
 	for _, title := range find(p.root, "h3", "") {
 		if strings.HasSuffix(textOf(title), " recommended") {
-			shown = append(shown, title.FirstChild.Data)
+			shown = append(shown, strings.TrimSpace(title.FirstChild.Data))
 		}
 	}
 	headline := textOf(find(p.root, "h1", "")[0])

@@ -97,7 +97,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 		"unknown":      {page(vacuous(400)), "? Unknown"},
 		"error":        {page(broken(400)), "! Error"},
 		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
-		"comparison":   {comparison.HTML, "minority side"},
+		"comparison":   {comparison.HTML, "after acknowledging them"}, // the last row of the map
 		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "First seen in db"},
 		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
 	} {
