@@ -67,7 +67,7 @@ func yamlText(text string) string {
 }
 
 // accept prints the lines that accept some failures. They are not indented, so that they can be pasted.
-func (p *printer) accept(offers []offer) {
+func (p *basePrinter) accept(offers []offer) {
 	for _, o := range offers {
 		p.line("")
 		p.paragraph("  ", 2, p.style.plain, o.Introduction)

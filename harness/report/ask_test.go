@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -41,10 +42,11 @@ func staleReads(ops int) Input {
 	return in
 }
 
-func htmlOf(t testing.TB, in Input) string {
+// rendered returns a report, and fails the test if it cannot be written.
+func rendered(t testing.TB, render func(io.Writer, Input) error, in Input) string {
 	t.Helper()
 	var b strings.Builder
-	if err := HTML(&b, in); err != nil {
+	if err := render(&b, in); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -66,7 +68,7 @@ func TestEachWrongReadHasItsProof(t *testing.T) {
 				t.Errorf("%+v proves nothing: %v, %v", p, v.Validity, err)
 			}
 		}
-		if size := len(htmlOf(t, in)); size > 300_000 {
+		if size := len(rendered(t, HTML, in)); size > 300_000 {
 			t.Errorf("the page of %d operations has %d bytes", ops, size)
 		}
 	}
@@ -77,7 +79,7 @@ func BenchmarkPage(b *testing.B) {
 		b.Run(fmt.Sprint(ops), func(b *testing.B) {
 			in, size := staleReads(ops), 0
 			for b.Loop() {
-				size = len(htmlOf(b, in))
+				size = len(rendered(b, HTML, in))
 			}
 			b.ReportMetric(float64(size), "bytes")
 		})
@@ -140,7 +142,7 @@ func TestAskingPages(t *testing.T) {
 			}
 		})
 	}
-	ask("pointer", htmlOf(t, in), func(t tab) {
+	ask("pointer", rendered(t, HTML, in), func(t tab) {
 		t.sees("#which", fmt.Sprint("of ", len(p.Stories)))
 		x, y := t.at("#strips", (last.At+8)/milliseconds(in.Info.LoadEnd), float64(line.Y+3)/float64(p.Clients.Height))
 		t.do(chromedp.MouseEvent("mouseMoved", x, y))
@@ -160,7 +162,7 @@ func TestAskingPages(t *testing.T) {
 		t.click("#all")
 		t.sees(".ticks", "0 s2 s")
 	})
-	ask("keys and filters", htmlOf(t, in), func(t tab) {
+	ask("keys and filters", rendered(t, HTML, in), func(t tab) {
 		t.sees("#client", "1 on n2")
 		evaluate[bool](t, "!$('#key').focus()")
 		t.do(chromedp.KeyEvent(kb.ArrowDown + kb.Tab + kb.ArrowDown + kb.ArrowDown + kb.Tab + kb.Tab + kb.ArrowRight + "+"))
@@ -169,7 +171,7 @@ func TestAskingPages(t *testing.T) {
 		t.do(chromedp.KeyEvent(kb.Escape + kb.ArrowDown))
 		t.sees("#tip", "n2, client 6")
 	})
-	ask("copy", htmlOf(t, in), func(t tab) {
+	ask("copy", rendered(t, HTML, in), func(t tab) {
 		t.sees("#which", "of") // until then the page still grows
 		evaluate[bool](t, "!!(navigator.clipboard.writeText = async text => { $('h1').textContent = text })")
 		t.click(".commands button")
@@ -177,7 +179,7 @@ func TestAskingPages(t *testing.T) {
 		t.sees("h1", in.Results.Repro)
 	})
 	evil := hostile()[1]
-	ask("hostile", htmlOf(t, poisoned(evil)), func(t tab) {
+	ask("hostile", rendered(t, HTML, poisoned(evil)), func(t tab) {
 		t.sees("#key", evil)
 		evaluate[bool](t, "!$('#area').focus()")
 		t.do(chromedp.KeyEvent(kb.ArrowRight))

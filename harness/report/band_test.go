@@ -56,7 +56,7 @@ func TestLeaderBand(t *testing.T) {
 func TestLeaderBandIsBounded(t *testing.T) {
 	for _, nodes := range []int{1, 5, 200} {
 		in := fixtureOf(400)
-		plain := len(htmlOf(t, in))
+		plain := len(rendered(t, HTML, in))
 		in.Events = nil
 		for i := range 5000 {
 			in.Events = append(in.Events, leads(fmt.Sprint("n", 1+i%nodes), uint64(i+1), float64(2*i)))
@@ -67,7 +67,7 @@ func TestLeaderBandIsBounded(t *testing.T) {
 		for _, lane := range band.Lanes {
 			bars = append(bars, lane.Bars...)
 		}
-		if grown := len(htmlOf(t, in)) - plain; len(bars) > maxLeaderBars || len(band.Lanes) > maxLeaderLanes || grown > 50_000 {
+		if grown := len(rendered(t, HTML, in)) - plain; len(bars) > maxLeaderBars || len(band.Lanes) > maxLeaderLanes || grown > 50_000 {
 			t.Errorf("%d nodes: %d bars in %d lanes take %d bytes", nodes, len(bars), len(band.Lanes), grown)
 		}
 		if notes := strings.Join(band.Notes, " "); nodes == 200 != strings.Contains(notes, "184 more leaders") {
@@ -80,7 +80,7 @@ func TestLeaderBandIsBounded(t *testing.T) {
 }
 
 func TestLeaderBandInABrowser(t *testing.T) {
-	browser, html := browsertest.Start(t), htmlOf(t, fixtureOf(400))
+	browser, html := browsertest.Start(t), rendered(t, HTML, fixtureOf(400))
 	if v := visit(t, browser, html, "light", 390, false, nil); !strings.Contains(v.text, "\nLeader\n") {
 		t.Errorf("the page lacks the band without its script:\n%s", v.text)
 	}

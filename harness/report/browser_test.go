@@ -82,7 +82,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 	browser := browsertest.Start(t)
 	foreign := violation(400)
 	foreign.Info, foreign.Folder = harness.RunInfo{}, ""
-	comparison := everyTradeoff()
+	comparison := aComparison()
 	page := func(in Input) func(io.Writer) error { return func(w io.Writer) error { return HTML(w, in) } }
 	for name, c := range map[string]struct {
 		render func(io.Writer) error
@@ -129,7 +129,7 @@ func TestEveryPageInABrowser(t *testing.T) {
 func TestTheDetailsOfARowAreFoldedUntilItIsClicked(t *testing.T) {
 	browser := browsertest.Start(t)
 	var html strings.Builder
-	if err := everyTradeoff().HTML(&html); err != nil {
+	if err := aComparison().HTML(&html); err != nil {
 		t.Fatal(err)
 	}
 	visit(t, browser, html.String(), "light", 1400, false, func(page tab) {
@@ -145,13 +145,13 @@ func TestTheDetailsOfARowAreFoldedUntilItIsClicked(t *testing.T) {
 // TestPagesOnPaper: what a screen folds or scrolls is printed whole, and in dark ink also where the screen is dark.
 func TestPagesOnPaper(t *testing.T) {
 	browser := browsertest.Start(t)
-	comparison := everyTradeoff()
+	comparison := aComparison()
 	var others [2]strings.Builder
 	if err := errors.Join(comparison.HTML(&others[0]), NightHTML(&others[1], aNight(""))); err != nil {
 		t.Fatal(err)
 	}
 	const a4 = 718 // pixels between the margins
-	for name, html := range map[string]string{"run": htmlOf(t, violation(400)), "comparison": others[0].String(), "night": others[1].String()} {
+	for name, html := range map[string]string{"run": rendered(t, HTML, violation(400)), "comparison": others[0].String(), "night": others[1].String()} {
 		v := visit(t, browser, html, "dark", a4, true, func(page tab) {
 			if _, err := chromedp.Call(page.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 				Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}}); err != nil {
@@ -168,6 +168,26 @@ func TestPagesOnPaper(t *testing.T) {
 			t.Errorf("%s: the paper has brightness %d and %d pixels:\n%s", name, brightness(v.shot), v.contentWidth, v.text)
 		}
 	}
+}
+
+// aComparison compares the [contenders].
+func aComparison() *Comparison {
+	c := &Comparison{Require: "durable", For: "sessions", MaxOutageMS: 2000}
+	for _, given := range contenders() {
+		target := &Compared{Target: given.Name}
+		for _, in := range given.Runs {
+			target.Add(in)
+		}
+		if given.Passed > 0 {
+			target.Search = &Search{Passed: make([]uint64, given.Passed)}
+		}
+		if given.Overrides != nil {
+			target.Overrides = given.Overrides
+		}
+		c.Targets = append(c.Targets, target)
+	}
+	c.Finish()
+	return c
 }
 
 // seen describes a page as a browser shows it.
@@ -232,10 +252,10 @@ func visit(t *testing.T, browser context.Context, html, scheme string, width int
 		domsnapshot.CaptureSnapshotParams{ComputedStyles: []string{}})
 	must(nil, err)
 	v.bottoms = map[string]float64{}
-	layout := snapshot.Documents[0].Layout
-	for i, at := range layout.Text {
+	boxes := snapshot.Documents[0].Layout
+	for i, at := range boxes.Text {
 		if at >= 0 {
-			text, place := snapshot.Strings[at], layout.Bounds[i]
+			text, place := snapshot.Strings[at], boxes.Bounds[i]
 			v.text += text + "\n"
 			v.bottoms[strings.TrimSpace(text)] = place[1] + place[3]
 		}

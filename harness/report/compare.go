@@ -173,7 +173,7 @@ func (c *Comparison) Markdown(w io.Writer) error {
 
 // stripsText returns the tables of the terminal, which show both sides over time.
 func (c *Comparison) stripsText() string {
-	p := newPrinter(TextOptions{Width: 110})
+	p := newBasePrinter(TextOptions{Width: 110})
 	c.printTable(p)
 	c.printEventual(p)
 	return p.out.String()

@@ -164,16 +164,16 @@ func (c *Comparison) screenTables(width int) (tables [][]screenColumn) {
 }
 
 // printTables writes every column.
-func (c *Comparison) printTables(p *printer) {
+func (c *Comparison) printTables(p *basePrinter) {
 	for _, columns := range c.screenTables(p.width) {
 		c.printColumns(p, columns)
 	}
 }
 
 // printTable writes the columns that fit on one line.
-func (c *Comparison) printTable(p *printer) { c.printColumns(p, c.screenTables(p.width)[0]) }
+func (c *Comparison) printTable(p *basePrinter) { c.printColumns(p, c.screenTables(p.width)[0]) }
 
-func (c *Comparison) printColumns(p *printer, columns []screenColumn) {
+func (c *Comparison) printColumns(p *basePrinter, columns []screenColumn) {
 	head := [][]string{{""}, {""}}
 	var legends []string
 	var marked []Trial

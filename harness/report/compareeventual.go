@@ -79,11 +79,11 @@ func (c *Compared) chooseEventualReadings() {
 		metrics := metricsOf(in)
 		for _, name := range []string{metricStaleness, metricAgreement} {
 			chosen, hasOne := c.Metrics[name]
-			if reading, isKnown := metrics[name]; isKnown && (!hasOne || reading.value > chosen.value) {
+			if reading, isKnown := metrics[name]; isKnown && (!hasOne || valueOf(reading) > valueOf(chosen)) {
 				c.Metrics[name] = reading
 			}
 		}
-		if lost := metrics[metricLost]; lost.value > c.worstLoss.value {
+		if lost := metrics[metricLost]; valueOf(lost) > valueOf(c.worstLoss) {
 			c.worstLoss = lost
 		}
 	}
@@ -114,9 +114,9 @@ func (c *Comparison) eventualTable() *eventualTable {
 
 		repair := Reading{}
 		switch {
-		case agreement.neededRepair:
+		case neededRepair(agreement):
 			repair.Text = "yes"
-		case wasCompared && !math.IsInf(agreement.value, 1):
+		case wasCompared && !math.IsInf(valueOf(agreement), 1):
 			repair.Text = "no"
 		}
 		cells := [...]link{c.metricLink(staleness), c.metricLink(agreement), c.link(repair), c.metricLink(t.worstLoss)}
@@ -128,7 +128,7 @@ func (c *Comparison) eventualTable() *eventualTable {
 	return table
 }
 
-func (c *Comparison) printEventual(p *printer) {
+func (c *Comparison) printEventual(p *basePrinter) {
 	table := c.eventualTable()
 	if table == nil {
 		return

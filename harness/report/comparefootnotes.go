@@ -104,7 +104,7 @@ func (c *Comparison) shortcomings(t *Compared) (all []string) {
 
 	switch outage, hasSides := t.Metrics[metricOutage]; {
 	case c.servesInTime(t), !c.hasRequirements():
-	case math.IsInf(outage.value, 1):
+	case math.IsInf(valueOf(outage), 1):
 		all = append(all, "Is not recommended, because its write outage lasted until the heal.")
 	case hasSides:
 		all = append(all, "Exceeded the outage limit of "+span(c.MaxOutageMS)+".")
@@ -141,7 +141,7 @@ func superscripts(numbers ...int) string {
 
 func (c *Compared) annotatedName() string { return targetName(c.Target) + superscripts(c.footnotes...) }
 
-func (c *Comparison) printFootnotes(p *printer) {
+func (c *Comparison) printFootnotes(p *basePrinter) {
 	for i, text := range c.footnotes {
 		head := superscripts(i+1) + " "
 		p.paragraph(head, cells(head), p.style.plain, text)

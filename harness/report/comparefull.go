@@ -11,7 +11,7 @@ import (
 const stripLabelWidth, stripValueWidth = 20, 7
 
 // printEvidence writes everything about each target, for --full.
-func (c *Comparison) printEvidence(p *printer) {
+func (c *Comparison) printEvidence(p *basePrinter) {
 	p.line(p.style.dim(padLeft("time served during the "+c.terms().Fault, p.width)))
 	settings := c.byPosition()
 	for i, t := range settings {
@@ -39,7 +39,7 @@ func (c *Comparison) printEvidence(p *printer) {
 }
 
 // printStrips draws the whole load of the run that is shown.
-func (c *Comparison) printStrips(p *printer, t *Compared) {
+func (c *Comparison) printStrips(p *basePrinter, t *Compared) {
 	s := t.service
 	room := p.width - stripLabelWidth - stripValueWidth
 	label := func(text string) string { return p.style.dim(pad("    "+text, stripLabelWidth)) }
@@ -59,7 +59,7 @@ func (c *Comparison) printStrips(p *printer, t *Compared) {
 	}
 }
 
-func printConfiguration(p *printer, snippets []harness.Snippet) {
+func printConfiguration(p *basePrinter, snippets []harness.Snippet) {
 	for _, snippet := range snippets {
 		p.paragraph("    ", 4, p.style.dim, snippet.Place+":")
 		for _, line := range snippet.Lines {
@@ -68,7 +68,7 @@ func printConfiguration(p *printer, snippets []harness.Snippet) {
 	}
 }
 
-func printFindings(p *printer, r comparedRow) {
+func printFindings(p *basePrinter, r comparedRow) {
 	paint := p.style.plain
 	if r.Broken {
 		paint = p.style.bad

@@ -44,7 +44,7 @@ func (c *Comparison) tradeoffMap() *tradeoffMap {
 
 	for _, t := range c.byPosition() {
 		outage := t.Metrics[metricOutage]
-		if math.IsInf(outage.value, 1) {
+		if math.IsInf(valueOf(outage), 1) {
 			outage.Text = untilHealed
 		}
 		name := targetName(t.Target)

@@ -40,15 +40,15 @@ func TestASettingIsPlacedByItsRuns(t *testing.T) {
 		caveat string
 	}{
 		"CP":                       {usualPartition(minority{}), position{dataConsistent, reachOneSide}, ""},
-		"AP":                       {withWrong(usualPartition(minority{true, true}), staleRead, "read"), position{dataStaleOrWrong, reachWritesOnBoth}, ""},
-		"lossy":                    {withWrong(usualPartition(minority{true, true}), lostWrite, "write"), position{dataLost, reachWritesOnBoth}, ""},
+		"AP":                       {withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), staleRead, "read"), position{dataStaleOrWrong, reachWritesOnBoth}, ""},
+		"lossy":                    {withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), lostWrite, "write"), position{dataLost, reachWritesOnBoth}, ""},
 		"tolerated stale reads":    {tolerated, position{dataStaleOrWrong, reachReadsOnBoth}, ""},
 		"reads until it notices":   {noticesLate, position{dataConsistent, reachOneSide}, ""},
 		"a crash":                  {crashed, position{dataConsistent, reachOneSide}, "Crashed or did not recover in a partition."},
 		"inconclusive":             {vacuous(400), position{dataUndecided, reachUnknown}, "No conclusive run"},
 		"only convergence":         {checking(harness.Converges, harness.Valid), position{dataUndecided, reachOneSide}, "No run checked"},
 		"an undecided check":       {checking(harness.Linearizable, harness.Unknown), position{dataUndecided, reachOneSide}, "No run checked"},
-		"in the impossible corner": {usualPartition(minority{true, true}), position{dataUndecided, reachWritesOnBoth}, "Served both sides"},
+		"in the impossible corner": {usualPartition(minority{servesReads: true, servesWrites: true}), position{dataUndecided, reachWritesOnBoth}, "Served both sides"},
 		"beside that corner":       {usualPartition(minority{servesReads: true}), position{dataUndecided, reachReadsOnBoth}, "Served both sides"},
 		"no clients on one side":   {withoutClients, position{dataConsistent, reachUnknown}, "No run measured both sides"},
 	} {
@@ -105,7 +105,9 @@ func TestAKnownViolationIsNotPlacedAsConsistent(t *testing.T) {
 
 func TestTheFiguresOfEventualConsistency(t *testing.T) {
 	const heal = 9 * time.Second
-	stale := func() Input { return withWrong(usualPartition(minority{true, true}), staleRead, "read") }
+	stale := func() Input {
+		return withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), staleRead, "read")
+	}
 	idle := func(change func(*Input)) Input {
 		in := stale()
 		in.Folder = "idle"
@@ -165,8 +167,8 @@ func TestTheFiguresOfEventualConsistency(t *testing.T) {
 }
 
 func TestALossInTheIdleRunCounts(t *testing.T) {
-	target := targetWith("kv", withWrong(usualPartition(minority{true, true}), staleRead, "read"))
-	idle := withWrong(usualPartition(minority{true, true}), lostWrite, "write")
+	target := targetWith("kv", withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), staleRead, "read"))
+	idle := withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), lostWrite, "write")
 	idle.Folder = "idle"
 	target.AddTrial(IdleAfterHeal, idle)
 	c := &Comparison{Targets: []*Compared{target}}

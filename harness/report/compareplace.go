@@ -158,7 +158,7 @@ const failoverPart = 0.75
 func (c *Compared) serves(of side, kind availability.Kind) bool {
 	if of == otherSide && kind == availability.Writes {
 		outage, hasSides := c.Metrics[metricOutage]
-		return hasSides && !math.IsInf(outage.value, 1)
+		return hasSides && !math.IsInf(valueOf(outage), 1)
 	}
 	return c.servedAtEnd[of][kind] >= minAvailability
 }

@@ -70,7 +70,7 @@ func compareLatencies(a, b *Compared) int {
 	if a.latencyBand().overlaps(b.latencyBand()) {
 		return 0
 	}
-	return cmp.Compare(a.Metrics[metricWriteLatency].value, b.Metrics[metricWriteLatency].value)
+	return cmp.Compare(valueOf(a.Metrics[metricWriteLatency]), valueOf(b.Metrics[metricWriteLatency]))
 }
 
 // compareClosest orders targets by how close they came to the requirements.

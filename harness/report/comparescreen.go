@@ -15,18 +15,18 @@ import (
 // Text writes the comparison for the terminal. If it exceeds a screen of 24 lines, it leaves out the columns that need a
 // further table, and some notes. With options.Full, it writes the evidence for each target and ends with the answer.
 func (c *Comparison) Text(w io.Writer, options TextOptions) error {
-	layouts := [][]func(*printer){
+	layouts := [][]func(*basePrinter){
 		{c.printAnswer, c.printCriteria, c.printTables, c.printEventual, c.printRegions, c.printFootnotes, c.printNoise, c.printTimeouts, c.printFooter},
 		{c.printAnswer, c.printTable, c.printEventual, c.printRegions, c.printFootnotes, c.printTimeoutsBriefly, c.printFooter},
 	}
 	if options.Full {
-		layouts = [][]func(*printer){{c.printEvidence, c.printTables, c.printEventual, c.printRegions, c.printFootnotes, c.printNoise, c.printAnswer}}
+		layouts = [][]func(*basePrinter){{c.printEvidence, c.printTables, c.printEventual, c.printRegions, c.printFootnotes, c.printNoise, c.printAnswer}}
 	}
 
 	var text []byte
-	for _, layout := range layouts {
-		p := newPrinter(options)
-		for _, section := range layout {
+	for _, sections := range layouts {
+		p := newBasePrinter(options)
+		for _, section := range sections {
 			section(p)
 		}
 		text = append(bytes.TrimRight(p.out.Bytes(), "\n"), '\n')
@@ -40,7 +40,7 @@ func (c *Comparison) Text(w io.Writer, options TextOptions) error {
 
 // Tradeoffs writes only what happened to the data of each setting, and who was served.
 func (c *Comparison) Tradeoffs(w io.Writer, options TextOptions) error {
-	p := newPrinter(options)
+	p := newBasePrinter(options)
 	c.printTable(p)
 	c.printFootnotes(p)
 	c.printReopen(p)
@@ -48,15 +48,15 @@ func (c *Comparison) Tradeoffs(w io.Writer, options TextOptions) error {
 	return err
 }
 
-func (c *Comparison) printAnswer(p *printer) { p.paragraph("", 0, p.style.bold, c.Answer) }
+func (c *Comparison) printAnswer(p *basePrinter) { p.paragraph("", 0, p.style.bold, c.Answer) }
 
-func (c *Comparison) printNoise(p *printer) {
+func (c *Comparison) printNoise(p *basePrinter) {
 	if text := c.noiseText(); text != "" {
 		p.paragraph("", 0, p.style.plain, text)
 	}
 }
 
-func (c *Comparison) printRegions(p *printer) {
+func (c *Comparison) printRegions(p *basePrinter) {
 	head := []string{"read/write ms, *leader"}
 	var rows [][]string
 	for _, t := range c.Targets {
@@ -92,10 +92,10 @@ func wholeMilliseconds(l harness.Latency) string {
 }
 
 // table writes names with columns of values. A name that is too long gets a line of its own.
-func (p *printer) table(head, rows [][]string) { p.groupedTable(head, rows, nil) }
+func (p *basePrinter) table(head, rows [][]string) { p.groupedTable(head, rows, nil) }
 
 // groupedTable is table with a heading before some rows, by their index.
-func (p *printer) groupedTable(head, rows [][]string, headings map[int]string) {
+func (p *basePrinter) groupedTable(head, rows [][]string, headings map[int]string) {
 	all := slices.Concat(head, rows)
 	widths := make([]int, len(head[0]))
 	for _, row := range all {
@@ -135,13 +135,13 @@ func (p *printer) groupedTable(head, rows [][]string, headings map[int]string) {
 }
 
 // printTimeouts names the most important non-default timeout of each target, because the outage depends on it.
-func (c *Comparison) printTimeouts(p *printer) {
+func (c *Comparison) printTimeouts(p *basePrinter) {
 	if text := c.timeoutsText(); text != "" {
 		p.paragraph("", 0, p.style.plain, text)
 	}
 }
 
-func (c *Comparison) printTimeoutsBriefly(p *printer) {
+func (c *Comparison) printTimeoutsBriefly(p *basePrinter) {
 	var names []string
 	for _, product := range c.products() {
 		if slices.ContainsFunc(product.settings, func(t *Compared) bool { return t.changedTimeout() != "" }) {
@@ -176,7 +176,7 @@ func (c *Comparison) timeoutsText() string {
 // changedTimeout returns "" for a target that never failed over, because a shorter timeout has not improved its result.
 func (c *Compared) changedTimeout() string {
 	at := slices.IndexFunc(c.Overrides, func(o harness.Override) bool { return o.Timeout })
-	if at < 0 || math.IsInf(c.Metrics[metricOutage].value, 1) {
+	if at < 0 || math.IsInf(valueOf(c.Metrics[metricOutage]), 1) {
 		return ""
 	}
 	return overridesText(c.Overrides[at : at+1])
@@ -188,10 +188,12 @@ func (c *Compared) NeedsVendorTimeouts() bool {
 	return c.assessed.Verdict.IsKept() && c.changedTimeout() != ""
 }
 
-func (c *Comparison) printCriteria(p *printer) { p.paragraph("", 0, p.style.dim, c.criteria(false)) }
+func (c *Comparison) printCriteria(p *basePrinter) {
+	p.paragraph("", 0, p.style.dim, c.criteria(false))
+}
 
 // printFooter says how much evidence there is, and where.
-func (c *Comparison) printFooter(p *printer) {
+func (c *Comparison) printFooter(p *basePrinter) {
 	fewest, most := 0, 0
 	for i, t := range c.Targets {
 		if i == 0 || len(t.measured) < fewest {
@@ -230,7 +232,7 @@ func (c *Comparison) printFooter(p *printer) {
 }
 
 // printReopen writes the command that shows the comparison again, and to which the user can add targets.
-func (c *Comparison) printReopen(p *printer) {
+func (c *Comparison) printReopen(p *basePrinter) {
 	if c.File != "" {
 		p.pasted("reopen", p.command(cmdline.New("compare", clean(c.File, 300)).String()))
 	}

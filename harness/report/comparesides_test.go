@@ -87,7 +87,7 @@ func threeChoices() *Comparison {
 
 	safe := targetWith("cp", usualPartition(minority{}))
 	weaker := targetWith("cp/local", withWrong(usualPartition(minority{servesReads: true}), stale, "read"))
-	available := targetWith("ap", withWrong(usualPartition(minority{true, true}), lost, "write"))
+	available := targetWith("ap", withWrong(usualPartition(minority{servesReads: true, servesWrites: true}), lost, "write"))
 	safe.Product, weaker.Product = "cp", "cp"
 	weaker.Weaker = true
 	available.Documented = map[string]string{"lost write": vendorPage}
@@ -153,7 +153,7 @@ func TestALongOutageStandsBesideTheVerdict(t *testing.T) {
 			t.Fatal(err)
 		}
 		top, _, _ := strings.Cut(screen.String(), "\n\n")
-		if strings.Contains(strings.Join(strings.Fields(top), " "), says) != isLong || strings.Contains(htmlOf(t, in), says) != isLong {
+		if strings.Contains(strings.Join(strings.Fields(top), " "), says) != isLong || strings.Contains(rendered(t, HTML, in), says) != isLong {
 			t.Errorf("after an outage of %v:\n%s", outage, &screen)
 		}
 		if exit := OutcomeOf(in.Results).Exit; exit != 0 {

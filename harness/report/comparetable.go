@@ -150,7 +150,7 @@ func (c *Comparison) metricCell(t *Compared, metric string) tableCell {
 	result := tableCell{Class: "metric", Text: []link{c.metricLink(reading)}}
 	if reading.Detail != "" {
 		result.Note = []link{{Text: reading.Detail}}
-	} else if metric == metricOutage && t.worstOutage.value > notablyWorse*max(reading.value, instantMS) {
+	} else if metric == metricOutage && valueOf(t.worstOutage) > notablyWorse*max(valueOf(reading), instantMS) {
 		result.Note = []link{{Text: "worst run: "}, c.metricLink(t.worstOutage)}
 	}
 	if vendor, isMeasured := t.Metrics[metricVendorOutage]; isMeasured && metric == metricOutage {

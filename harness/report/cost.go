@@ -78,7 +78,7 @@ func (c *Compared) chooseReadings(runs []measurement) {
 	}
 	c.Metrics = map[string]Reading{}
 	for name, all := range readings {
-		slices.SortStableFunc(all, func(a, b Reading) int { return cmp.Compare(a.value, b.value) })
+		slices.SortStableFunc(all, func(a, b Reading) int { return cmp.Compare(valueOf(a), valueOf(b)) })
 		c.Metrics[name] = all[len(all)/2]
 		if name == metricOutage {
 			c.worstOutage = all[len(all)-1]
@@ -98,7 +98,7 @@ func (c *Compared) chooseReadings(runs []measurement) {
 	}
 
 	for _, in := range c.runs {
-		if lost, _ := lostReading(in); lost.value > c.Metrics[metricLost].value {
+		if lost, _ := lostReading(in); valueOf(lost) > valueOf(c.Metrics[metricLost]) {
 			lost.Folder = in.Folder
 			c.Metrics[metricLost] = lost
 		}

@@ -7,6 +7,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
+// maxTextOps is how many operations a drawing has on the first screen.
+const maxTextOps = 6
+
 // draw draws the counterexample of a finding as text of at most width columns, with at most so many operations, steps of a
 // cycle, or lines of a stack. Time runs from left to right. It also shows the faults of the run that were active, and the rows of [leaderRows].
 //

@@ -20,9 +20,11 @@ const (
 	// manyIndeterminate is the fraction of indeterminate operations above which they explain an inconclusive run.
 	manyIndeterminate = 0.2
 
-	maxErrorSteps  = 3
-	maxErrorLength = 200
+	maxErrorSteps = 3
 )
+
+// maxErrorLength is how many characters of an operation's error are shown.
+const maxErrorLength = 200
 
 // errorText returns an operation's error for display, without the prefix that only repeats its outcome.
 func errorText(err string) string { return clean(operror.Cause(err), maxErrorLength) }

@@ -90,6 +90,12 @@ func TestTheTestedLineNamesTheServiceBeforeItsDatastore(t *testing.T) {
 	if got, want := ranText(info), "shop with etcd 3.6.4, 2 nodes (1 db, 1 app) in namespaces"; got != want {
 		t.Errorf("with roles: %q, want %q", got, want)
 	}
+}
+
+func TestAComparisonNamesTheDatastoreBehindAService(t *testing.T) {
+	info := harness.RunInfo{Target: "shop", Runtime: harness.NativeRuntime, Nodes: []string{"db", "app"},
+		Versions: map[string]string{"server": "etcd 3.6.4"}}
+	info.Roles = harness.Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: []string{"app"}, ServesClients: true}}
 	var compared Compared
 	compared.Add(Input{Info: info})
 	if got := compared.versionText(); got != "with etcd 3.6.4" {

@@ -43,7 +43,7 @@ func Gather(res harness.Results) (Input, error) {
 		return in, nil
 	}
 	in.Results.Repro = againCommand(res, in.Info)
-	in.why, _ = why.Read(folder) // a report can do without it
+	extrasOf(&in).Why, _ = why.Read(folder) // a report can do without it
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it
 			in.Logs[node] = log

@@ -12,9 +12,11 @@ import (
 // The most rows that the page shows of each list. It says how many it leaves out.
 const (
 	maxFindings  = 20
-	maxFaultRows = 300
 	maxUndecided = 50
 )
+
+// maxFaultRows is how many faults a page lists or draws.
+const maxFaultRows = 300
 
 // HTML writes the report as one self-contained page. It makes no requests, and is complete without its script. Its size is
 // bounded, however long the history is.

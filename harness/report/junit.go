@@ -30,7 +30,7 @@ func JUnit(w io.Writer, in Input) error {
 	suite.Properties = junitProperties(in)
 	problem := &junitProblem{Message: headline(in), Type: o.Class, Text: "\n" + fullText(in)}
 	switch {
-	case in.isAccepted:
+	case extrasOf(&in).IsAccepted:
 		test.Skipped = problem
 	case r.Verdict == harness.Invalid:
 		problem.Type = violationType(r)
@@ -54,9 +54,9 @@ func JUnit(w io.Writer, in Input) error {
 	}
 	suite.add(test)
 
-	if in.search != nil {
-		suite.Properties = append(suite.Properties, junitProperty{"runs", in.search.Counts.String()})
-		for i, reason := range in.search.Reasons {
+	if search := extrasOf(&in).Search; search != nil {
+		suite.Properties = append(suite.Properties, junitProperty{"runs", search.Counts.String()})
+		for i, reason := range search.Reasons {
 			suite.addReason(i, reason)
 		}
 	}
@@ -87,6 +87,9 @@ func (suite *junitSuite) addProblem(title, name, what string, skipped bool) {
 	}
 	suite.add(test)
 }
+
+// noVerdictReasons is the title of the test cases of [junitSuite.addReason], and of the same list in other formats.
+const noVerdictReasons = "Why runs reached no verdict"
 
 // addReason adds a test case for runs without a verdict. It is an error exactly if they affect the exit code.
 func (suite *junitSuite) addReason(index int, r runcount.Reason) {

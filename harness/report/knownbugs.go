@@ -49,7 +49,7 @@ func knownBugsOf(r harness.Results) (notes []bugNote) {
 }
 
 // knownBug prints a note. The page stays in one piece, so that it can be copied.
-func (p *printer) knownBug(indent string, note bugNote) {
+func (p *basePrinter) knownBug(indent string, note bugNote) {
 	p.paragraph(indent, len(indent), p.style.plain, "Matches a known bug: "+note.Title+".")
 	p.line(indent + note.Page)
 }

@@ -17,7 +17,7 @@ func TestLogFilters(t *testing.T) {
 	evil := `<img src=x onerror=alert(1)> (.*`
 	in.Logs["n4"] = append([]byte("2026-11-23T12:37:22.9Z "+evil+"\n"), in.Logs["n4"]...)
 	rows := len(pageOf(in).Story.Rows) - 1 // without the gap
-	browser, html := browsertest.Start(t), htmlOf(t, in)
+	browser, html := browsertest.Start(t), rendered(t, HTML, in)
 	if v := visit(t, browser, html, "light", 1280, false, nil); strings.Contains(v.text, "\nText") || !strings.Contains(v.text, evil) {
 		t.Errorf("without its script, the page has filters or lacks a line:\n%s", v.text)
 	}

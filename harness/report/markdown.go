@@ -16,7 +16,7 @@ func Markdown(w io.Writer, in Input) error {
 	m.block("# " + o.Glyph + " " + o.Word + ": " + escaped(headline(in)))
 	m.grid(spreadOf(in.Results))
 	m.fence(fullText(in))
-	for _, o := range in.offers {
+	for _, o := range extrasOf(&in).Offers {
 		m.block(o.Introduction)
 		m.fence(o.Lines)
 	}

@@ -33,6 +33,13 @@ func (r Reading) String() string {
 	return r.Text + " (" + r.Detail + ")"
 }
 
+// valueOf returns the number by which readings of one metric are ordered: a fraction, a count or milliseconds. It is not a method,
+// because the methods of Reading are public.
+func valueOf(r Reading) float64 { return r.value }
+
+// neededRepair reports whether the replicas agreed only after a repair, given the reading of the time until they agreed.
+func neededRepair(r Reading) bool { return r.neededRepair }
+
 // The names of the metrics, besides servedMetrics, timelyMetrics and trialOutages. They are the keys of [Compared].Metrics.
 const (
 	// These are about the time of the clients, which a blocked client distorts. Reports show servedMetrics instead.

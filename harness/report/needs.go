@@ -10,9 +10,9 @@ import (
 )
 
 func evidenceOf(trial Trial, in Input) correctness.Run {
-	run := correctness.Run{Kind: correctness.Kind(trial), Results: in.Results, Folder: in.Folder}
-	run.Lost, run.AtLeast = lostWrites(in)
-	return run
+	evidence := correctness.Run{Kind: correctness.Kind(trial), Results: in.Results, Folder: in.Folder}
+	evidence.Lost, evidence.AtLeast = lostWrites(in)
+	return evidence
 }
 
 // assess derives everything that depends on the verdict from all runs so far, so they may be added in any order.

@@ -250,10 +250,11 @@ func whyCommand(in Input) cmdline.Command { return replayCommand("why", in.Folde
 
 func investigationCommands(in Input) []fact {
 	debug := replayCommand("debug", in.Folder, in.Info)
-	if in.why == nil || in.why.Moment == nil {
+	explanation := extrasOf(&in).Why
+	if explanation == nil || explanation.Moment == nil {
 		return []fact{{toFindCause, suggested(whyCommand(in))}, {toDebug, suggested(debug)}}
 	}
-	return []fact{{toDebug, suggested(in.why.AtDecision(debug))}, {toTestFix, suggested(debug.As("repro").Enable("futures"))}}
+	return []fact{{toDebug, suggested(explanation.AtDecision(debug))}, {toTestFix, suggested(debug.As("repro").Enable("futures"))}}
 }
 
 // canReplay reports whether the commands repro and shrink accept the run.

@@ -117,15 +117,14 @@ func doubtRows(doubts []nights.Doubt) (rows []listRow) {
 
 // The titles of lists that are also in the file for CI servers.
 const (
-	hiddenBugs       = "Known bugs that were not found"
-	noVerdictReasons = "Why runs reached no verdict"
-	silentTests      = "No verdict"
-	doubtfulTests    = "Tests in which most runs were inconclusive"
-	fixedFailures    = "Fixed"
-	absentFailures   = "Accepted failures that did not occur"
-	skippedTests     = "Did not fit in the time budget"
-	refusedTests     = "Not supported by the target"
-	allowedFailures  = "Anomalies that violate no promise"
+	hiddenBugs      = "Known bugs that were not found"
+	silentTests     = "No verdict"
+	doubtfulTests   = "Tests in which most runs were inconclusive"
+	fixedFailures   = "Fixed"
+	absentFailures  = "Accepted failures that did not occur"
+	skippedTests    = "Did not fit in the time budget"
+	refusedTests    = "Not supported by the target"
+	allowedFailures = "Anomalies that violate no promise"
 )
 
 // allowedRows has a row for each target, with its most frequent anomalies.

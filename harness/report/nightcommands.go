@@ -80,10 +80,10 @@ func bisectServer(f *nights.Failure, repro *cmdline.Command) string {
 	}
 
 	var test string
-	run, isReadable := cmdline.Parse(f.Command)
+	command, isReadable := cmdline.Parse(f.Command)
 	switch {
-	case isReadable && run.Subcommand == "run" && !needsRunDirectory(f.Command):
-		test = run.With("bisect", violation).With("runs", bisectRuns(f)).Typed()
+	case isReadable && command.Subcommand == "run" && !needsRunDirectory(f.Command):
+		test = command.With("bisect", violation).With("runs", bisectRuns(f)).Typed()
 	case repro != nil:
 		test = repro.With("runs", bisectRuns(f)).Enable("bisect").Typed()
 	default:

@@ -92,7 +92,7 @@ func wholeSeconds(d time.Duration) string {
 }
 
 // printTested prints what a night has tested. dir is the nightly directory.
-func printTested(p *printer, night nightPage, dir string) {
+func printTested(p *basePrinter, night nightPage, dir string) {
 	const most = 5
 	for i, t := range night.Night.Tested {
 		if i == most {

@@ -18,7 +18,7 @@ const mostListed = 5
 // NightText writes what a terminal shows after a night: the headline, each failure, and where the page is.
 func NightText(w io.Writer, n nights.Night, page string, options TextOptions) error {
 	const most = mostListed
-	p, night := newPrinter(options), nightPageOf(n)
+	p, night := newBasePrinter(options), nightPageOf(n)
 	p.paragraph("", 0, p.style.bold, night.Headline)
 	if len(n.Details) > 0 {
 		p.paragraph("  ", 2, p.style.plain, strings.Join(night.Details, " "))
@@ -63,7 +63,7 @@ func NightText(w io.Writer, n nights.Night, page string, options TextOptions) er
 	return err
 }
 
-func printRows(p *printer, title string, rows []listRow) {
+func printRows(p *basePrinter, title string, rows []listRow) {
 	if len(rows) == 0 {
 		return
 	}
@@ -76,7 +76,7 @@ func printRows(p *printer, title string, rows []listRow) {
 	}
 }
 
-func printReasons(p *printer, reasons []nights.Reason) {
+func printReasons(p *basePrinter, reasons []nights.Reason) {
 	for i, r := range reasons {
 		if i == mostListed {
 			p.line(fmt.Sprintf("  and %d more", len(reasons)-mostListed))
@@ -98,7 +98,7 @@ func (p nightPage) everyRow() (rows []failureRow) {
 }
 
 // printFailures lists the outcomes under a heading for each target and kind of change, the news first.
-func printFailures(p *printer, night nightPage) {
+func printFailures(p *basePrinter, night nightPage) {
 	const most = 20
 	heading := func(r failureRow) string { return r.Mark + " in " + r.Target + ":" }
 	rows := night.everyRow()
@@ -125,7 +125,7 @@ func printFailures(p *printer, night nightPage) {
 	}
 }
 
-func printFailure(p *printer, r failureRow, isWorst bool) {
+func printFailure(p *basePrinter, r failureRow, isWorst bool) {
 	const indent = "      "
 	paint := p.style.plain
 	if r.isNews {

@@ -53,9 +53,6 @@ func TestManyRunsSayWhatWasLeftOut(t *testing.T) {
 	runs.Add(Run{Seed: 2, Results: in.Results})
 	saysOnce(t, "a batch", runs.String(), summary)
 
-	compared := Compared{runs: []Input{in, in}}
-	saysOnce(t, "a comparison", strings.Join(compared.notes(), "; "), summary)
-
 	line := nights.Run{Night: "tonight", Cell: "kv", Target: "kv", Verdict: harness.Valid, LeftOut: summary}
 	again := line
 	again.Seed++
@@ -69,4 +66,12 @@ func TestManyRunsSayWhatWasLeftOut(t *testing.T) {
 	}
 	saysOnce(t, "a nightly run", text.String(), summary)
 	saysOnce(t, "its summary", markdown.String(), "tested reads and writes")
+}
+
+func TestAComparisonSaysWhatWasLeftOut(t *testing.T) {
+	in := fixtureOf(200)
+	in.Results.LeftOut = noCAS
+
+	compared := Compared{runs: []Input{in, in}}
+	saysOnce(t, "a comparison", strings.Join(compared.notes(), "; "), noCAS.String())
 }

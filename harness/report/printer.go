@@ -12,32 +12,21 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// printer collects the output line by line.
-type printer struct {
-	out   bytes.Buffer
-	width int
-	drawn int // see draw
-	textLayout
+// basePrinter collects the output line by line.
+type basePrinter struct {
+	out     bytes.Buffer
+	width   int
 	style   style
 	program string
 	page    string
 	wording Wording       // may be nil
 	naming  remedy.Naming // may be nil
-
-	leaderLines int // written so far; they do not displace the table of unavailability
 }
 
-// textLayout says what a report leaves out to fit on a screen.
-type textLayout struct {
-	faults        int // the most faults in a timeline; 0 means all
-	leaders       int // see leaderRows
-	noTimeline    bool
-	rowPerService bool // the grid has only the worst of each service's faults
-}
-
-func newPrinter(options TextOptions) *printer {
-	p := &printer{width: max(60, options.Width), drawn: maxDrawnOps, style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
-		page: options.Page, textLayout: textLayout{leaders: maxExampleLeaders}, wording: options.Wording, naming: options.Naming}
+// newBasePrinter returns a printer without any output yet.
+func newBasePrinter(options TextOptions) *basePrinter {
+	p := &basePrinter{width: max(60, options.Width), style: style{on: options.Color}, program: cmp.Or(options.Program, Program()),
+		page: options.Page, wording: options.Wording, naming: options.Naming}
 	if options.Width == 0 {
 		p.width = 80
 	}
@@ -47,16 +36,16 @@ func newPrinter(options TextOptions) *printer {
 // labelWidth is the width of the labels on the left, including the indentation.
 const labelWidth = 14
 
-func (p *printer) line(text string) { p.out.WriteString(strings.TrimRight(text, " ") + "\n") }
+func (p *basePrinter) line(text string) { p.out.WriteString(strings.TrimRight(text, " ") + "\n") }
 
 // labelled writes a text beside a label. The text is wrapped and stays to the right of the label.
-func (p *printer) labelled(label, text string) {
+func (p *basePrinter) labelled(label, text string) {
 	head := "  " + p.style.dim(label) + strings.Repeat(" ", max(1, labelWidth-2-len(label)))
 	p.paragraph(head, labelWidth, p.style.plain, text)
 }
 
 // paragraph writes a text after a head, which takes some columns, and keeps the text to the right of it.
-func (p *printer) paragraph(head string, columns int, paint func(string) string, text string) {
+func (p *basePrinter) paragraph(head string, columns int, paint func(string) string, text string) {
 	for _, line := range wrap(text, p.width-columns) {
 		p.line(head + paint(line))
 		head = strings.Repeat(" ", columns)
@@ -64,7 +53,7 @@ func (p *printer) paragraph(head string, columns int, paint func(string) string,
 }
 
 // reword words a sentence for the user. advice has the parts of what was formatted into it.
-func (p *printer) reword(text string, advice ...remedy.Text) string {
+func (p *basePrinter) reword(text string, advice ...remedy.Text) string {
 	text = Printable(remedy.Within(text, advice...).Render(p.program, p.naming))
 	if p.wording == nil {
 		return text
@@ -73,17 +62,17 @@ func (p *printer) reword(text string, advice ...remedy.Text) string {
 }
 
 // command returns a stored command as this user would type it.
-func (p *printer) command(stored string) string {
+func (p *basePrinter) command(stored string) string {
 	return clean(cmdline.Retype(stored, p.program), longestCommand)
 }
 
-func (p *printer) exit(o Outcome) {
+func (p *basePrinter) exit(o Outcome) {
 	p.labelled("exit", fmt.Sprintf("%d: %s", o.Exit, o.Meaning))
 }
 
 // pasted writes a command or a path that can be copied. A long command is broken before a flag or an argument, with a
 // backslash as in a shell. Words are never broken.
-func (p *printer) pasted(label, text string) {
+func (p *basePrinter) pasted(label, text string) {
 	head, indent := "  "+p.style.dim(pad(label, labelWidth-2)), labelWidth
 	parts := shellParts(text, 0)
 	narrow := func(part string) bool { return cells(part)+2 > p.width-labelWidth }
@@ -97,13 +86,13 @@ func (p *printer) pasted(label, text string) {
 	p.fill(head, indent, text)
 }
 
-// indented writes a command as [printer.pasted] does, without a label.
-func (p *printer) indented(indent int, text string) {
+// indented writes a command as [basePrinter.pasted] does, without a label.
+func (p *basePrinter) indented(indent int, text string) {
 	p.fill(strings.Repeat(" ", indent), indent, text)
 }
 
 // fill writes a command after a head that takes indent columns.
-func (p *printer) fill(head string, indent int, text string) {
+func (p *basePrinter) fill(head string, indent int, text string) {
 	// Long values stay with their flags too, unless that takes another line of the screen.
 	room := p.width - indent - len(` \`)
 	lines := fillLines(shellParts(text, 0), room)

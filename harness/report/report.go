@@ -27,12 +27,20 @@ type Input struct {
 	// need them.
 	CheckFlags string
 
-	why    *why.Explanation  // nil unless capsize why has analyzed the run
-	search *runcount.Summary // nil unless the run stands for many
-	// isAccepted is set if the plan of those runs accepts the findings, and offers would make it accept the other violations.
-	isAccepted bool
-	offers     []offer
+	extras extras
 }
+
+// extras is the part of an [Input] that is not part of the API.
+type extras struct {
+	Why    *why.Explanation  // nil unless capsize why has analyzed the run
+	Search *runcount.Summary // nil unless the run stands for many
+	// IsAccepted is set if the plan of those runs accepts the findings, and Offers would make it accept the other violations.
+	IsAccepted bool
+	Offers     []offer
+}
+
+// extrasOf gives access to the extras of an input. It is not a method, because the methods of Input are public.
+func extrasOf(in *Input) *extras { return &in.extras }
 
 // Write writes the reports of a run to its folder, as [WriteFiles] does.
 func Write(results harness.Results) error {

@@ -88,7 +88,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 		r.places.Add(run.Results)
 		r.addUnsimulated(run)
 		r.threads = cmp.Or(r.threads, run.Results.Threads)
-		if len(notUpgraded(run.Results)) > 0 {
+		if isPartlyUpgraded(run.Results) {
 			r.partlyUpgraded++
 		}
 		r.leftOut = addOmissions(r.leftOut, run.Results.LeftOut)
@@ -107,6 +107,8 @@ func (r *Runs) Add(run Run) (needless Run) {
 	needless, k.Run = k.Run, run
 	return needless
 }
+
+func isPartlyUpgraded(r harness.Results) bool { return len(notUpgraded(r)) > 0 }
 
 func (r *Runs) addUnsimulated(run Run) {
 	isFirst := len(r.unsimulated.Results.Unsimulated) == 0 || run.Seed < r.unsimulated.Seed
@@ -187,11 +189,12 @@ func (r *Runs) Write() error {
 	}
 
 	if r.tally.Total() > 1 {
-		in.search = new(r.summary())
-		in.isAccepted = r.OnlyAccepted()
-		in.offers = r.offers()
+		more := extrasOf(&in)
+		more.Search = new(r.summary())
+		more.IsAccepted = r.OnlyAccepted()
+		more.Offers = r.offers()
 		together := "this run is the first of " + r.String()
-		if in.isAccepted {
+		if more.IsAccepted {
 			together = r.String()
 		}
 		in.Results.Notes = slices.Concat([]string{together}, r.acceptanceNotes(), in.Results.Notes)

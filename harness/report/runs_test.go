@@ -73,25 +73,37 @@ func TestManyRunsCountIncompleteUpgrades(t *testing.T) {
 	}
 }
 
+// unsimulatedEvent is the text of the event in [unsimulatedRuns].
+const unsimulatedEvent = "n1 made the system call inotify_init1"
+
+// unsimulatedRuns returns three valid runs, of which all but the first have an unsimulated event.
+func unsimulatedRuns() []Input {
+	runs := []Input{fixtureOf(200), fixtureOf(200), fixtureOf(200)}
+	for i := 1; i < len(runs); i++ {
+		runs[i].Results.Unsimulated = []harness.Event{{Kind: harness.Unsimulated, Text: unsimulatedEvent}}
+	}
+	return runs
+}
+
 func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
-	const event = "n1 made the system call inotify_init1"
 	runs := Runs{Target: "server", Wanted: 3, Virtual: true}
+	for seed, in := range unsimulatedRuns() {
+		runs.Add(Run{Seed: uint64(seed), Exit: exitcode.Valid, Results: in.Results})
+	}
+	if text := runs.String(); !strings.Contains(text, "with seed 1, "+unsimulatedEvent) {
+		t.Errorf("the summary of the runs is %q", text)
+	}
+}
+
+func TestAComparisonNamesAnUnsimulatedEvent(t *testing.T) {
 	compared := &Compared{Target: "server"}
-	for seed := range uint64(3) {
-		in := fixtureOf(200)
-		if seed > 0 {
-			in.Results.Unsimulated = []harness.Event{{Kind: harness.Unsimulated, Text: event}}
-		}
-		runs.Add(Run{Seed: seed, Exit: exitcode.Valid, Results: in.Results})
+	for _, in := range unsimulatedRuns() {
 		compared.Add(in)
 	}
 	comparison := Comparison{Targets: []*Compared{compared}}
 	comparison.Finish()
 
-	if text := runs.String(); !strings.Contains(text, "with seed 1, "+event) {
-		t.Errorf("the summary of the runs is %q", text)
-	}
-	if notes := strings.Join(compared.notes(), "; "); !strings.Contains(notes, event) {
+	if notes := strings.Join(compared.notes(), "; "); !strings.Contains(notes, unsimulatedEvent) {
 		t.Errorf("the notes of the comparison are %q", notes)
 	}
 }
@@ -105,7 +117,7 @@ func TestJUnitOfManyRunsHasEachReason(t *testing.T) {
 	}
 	runs.Add(Run{Seed: 3, Exit: exitcode.Unknown, Results: weak})
 	runs.Add(Run{Seed: 4, Exit: exitcode.Environment, Err: errors.New("n1 did not start")})
-	in.search = new(runs.summary())
+	extrasOf(&in).Search = new(runs.summary())
 
 	var text strings.Builder
 	if err := JUnit(&text, in); err != nil {

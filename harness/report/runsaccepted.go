@@ -175,7 +175,7 @@ func (r *Runs) offers() []offer {
 // AcceptedText writes what the plan accepts of the runs, and the lines with which it would accept the other violations. If only accepted
 // failures have occurred, it is the whole result, and begins with a headline.
 func (r *Runs) AcceptedText(w io.Writer, options TextOptions) error {
-	p := newPrinter(options)
+	p := newBasePrinter(options)
 	if r.OnlyAccepted() {
 		p.paragraph("", 0, p.style.bold, r.String()+".")
 	}

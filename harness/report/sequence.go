@@ -95,7 +95,7 @@ type sequenceBuilder struct {
 }
 
 func sequenceOf(in Input) sequence {
-	b := &sequenceBuilder{in: in, e: in.why}
+	b := &sequenceBuilder{in: in, e: extrasOf(&in).Why}
 	b.addLeaders()
 	b.addFaults()
 	b.addMoment()

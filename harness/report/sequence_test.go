@@ -27,7 +27,7 @@ func withExplanation(in Input) Input {
 		{ID: 3, From: "n4", To: "n5", Type: messages.Data, Size: 9, Sent: duration(11_200), Arrived: new(duration(11_201))},
 	}
 	end := duration(11_993.1)
-	in.why = &why.Explanation{
+	extrasOf(&in).Why = &why.Explanation{
 		Violation: why.Violation{Finding: in.Results.Findings[0], At: end, Began: duration(11_992.5), Node: "n3", Faults: 1},
 		Futures:   10, Replays: 40,
 		Faults: []why.Fault{{ID: 3, Name: "partition:leader on n3", Began: 11 * time.Second, Evidence: needed}},
@@ -51,7 +51,7 @@ func inLargeCluster(in Input) Input {
 	}
 	for i, node := range in.Info.Nodes[:15] {
 		m := messages.Message{ID: 10 + i, From: node, To: "n3", Type: messages.Data, Sent: duration(11_300), Delivered: new(duration(11_301))}
-		in.why.Diagram.Messages = append(in.why.Diagram.Messages, m)
+		extrasOf(&in).Why.Diagram.Messages = append(extrasOf(&in).Why.Diagram.Messages, m)
 	}
 	return in
 }
@@ -92,7 +92,7 @@ func TestSequenceOfAStaleRead(t *testing.T) {
 
 func TestSequenceTakesLeadersFromEventsWithoutLabels(t *testing.T) {
 	in := withExplanation(violation(400))
-	in.why.Diagram.Terms = nil
+	extrasOf(&in).Why.Diagram.Terms = nil
 	if !slices.ContainsFunc(sequenceOf(in).Rows, func(r *sequenceRow) bool { return r.Text == "n5 became leader (term 4)" }) {
 		t.Error("the election is missing")
 	}
@@ -109,7 +109,7 @@ func TestSequenceOfALargeClusterKeepsTheNodeOfTheViolation(t *testing.T) {
 // poisonExplanation adds an explanation in which every text is the hostile one.
 func poisonExplanation(in Input, evil string) Input {
 	in = withExplanation(in)
-	e := in.why
+	e := extrasOf(&in).Why
 	label := harness.MessageLabel{Kind: evil, Detail: evil}
 	e.Violation.Node = evil
 	e.Faults[0].Name = evil

@@ -11,7 +11,7 @@ import (
 
 // withDelayedMinority returns a run in which every operation on n1 during the partition, from 3 s to 9 s, ends in the given way.
 func withDelayedMinority(outcome history.Type, returnOf func(call time.Duration) time.Duration) Input {
-	in := partitioned(minority{true, true}, 6*time.Second, 0, 2*time.Millisecond)
+	in := partitioned(minority{servesReads: true, servesWrites: true}, 6*time.Second, 0, 2*time.Millisecond)
 	for i := range in.History.Pairs {
 		if p := &in.History.Pairs[i]; p.Node == "n1" && p.Call >= 3*time.Second && p.Call < 9*time.Second {
 			p.Outcome = outcome
@@ -65,7 +65,7 @@ func everyReportOf(t *testing.T, in Input) string {
 	c := &Comparison{Targets: []*Compared{targetWith("kv", in)}, Require: "linearizable"}
 	c.Finish()
 	screen.WriteString(screenOf(t, c))
-	return strings.Join(strings.Fields(screen.String()+htmlOf(t, in)), " ")
+	return strings.Join(strings.Fields(screen.String()+rendered(t, HTML, in)), " ")
 }
 
 func TestARequestThatWaitsForTheHealIsNotMerelySlow(t *testing.T) {
@@ -104,12 +104,15 @@ func TestASlowMismatchIsSlowOnlyIfOtherWritesSucceed(t *testing.T) {
 	}
 }
 
-func TestThePicturesDrawSlowResponsesApart(t *testing.T) {
+func TestTheChartOfClientsDrawsSlowResponsesApart(t *testing.T) {
 	in := withDelayedMinority(history.OK, afterHalfASecond)
 	if paths := clientsPictureOf(in).Paths; paths[slowPath] == "" || paths[harness.NoAnswer] != "" {
 		t.Errorf("the clients have the paths %q", paths)
 	}
+}
 
+func TestThePictureDrawsSlowResponsesApart(t *testing.T) {
+	in := withDelayedMinority(history.OK, afterHalfASecond)
 	c := &Comparison{Targets: []*Compared{targetWith("kv", in)}}
 	c.Finish()
 	reads := c.picture()[0][0].Sides[hitSide].Strips[0]

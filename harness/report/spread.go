@@ -31,9 +31,11 @@ var outcomeLooks = map[impact.Outcome]outcomeLook{
 	impact.TooFew:   {"·", "too few", "not enough requests", "2"},
 }
 
-// The limits of a grid. results.json has the rest.
+// maxGridRows is the most rows of a grid. results.json has the rest.
+const maxGridRows = 48
+
+// The limits of the kinds of requests that an application's reports show. results.json has the rest.
 const (
-	maxGridRows     = 48
 	maxGridRequests = 30
 	longestGridName = 48
 )

@@ -78,7 +78,7 @@ func TestTheGridFitsOnAScreen(t *testing.T) {
 				t.Errorf("%s: line %d is off the screen: %s", name, i+1, line)
 			}
 		}
-		if word := jargon.FindString(fullText(in) + htmlOf(t, in)); word != "" {
+		if word := jargon.FindString(fullText(in) + rendered(t, HTML, in)); word != "" {
 			t.Errorf("%s: a report speaks of %q", name, word)
 		}
 	}
@@ -128,7 +128,7 @@ func TestAHostileGridStaysText(t *testing.T) {
 			t.Errorf("the terminal gets %q", line)
 		}
 	}
-	if strings.Contains(htmlOf(t, in), "<img") {
+	if strings.Contains(rendered(t, HTML, in), "<img") {
 		t.Error("a name became an element of the page")
 	}
 }
@@ -136,7 +136,7 @@ func TestAHostileGridStaysText(t *testing.T) {
 func TestACellLeadsToItsTimelineAndLogs(t *testing.T) {
 	browser := browsertest.Start(t)
 	for width, s := range map[int64]shop.Shop{1200: aShop("browse survives tax"), 390: manyRequests()} {
-		v := visit(t, browser, htmlOf(t, shopInput(t, s.Record(t))), "light", width, false, func(page tab) {
+		v := visit(t, browser, rendered(t, HTML, shopInput(t, s.Record(t))), "light", width, false, func(page tab) {
 			page.sees("#hint", "Drag")
 			page.click(".spread a.is-failed")
 			page.sees(".moment:target", "From 47.000 s to 50.000 s, db was down")

@@ -19,8 +19,8 @@ func applicationText(in Input, options TextOptions, screen int) (text []byte) {
 	}
 	layouts = append(layouts, textLayout{noTimeline: true}, textLayout{noTimeline: true, rowPerService: true})
 
-	for _, layout := range layouts {
-		text = renderText(in, options, layout)
+	for _, limits := range layouts {
+		text = renderText(in, options, limits)
 		if bytes.Count(text, []byte("\n")) < screen {
 			break
 		}

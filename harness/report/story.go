@@ -21,7 +21,8 @@ type storyRow struct {
 	Bad         bool
 	Left, Width float64 // of the bar, in percent
 
-	at, from, to float64 // in milliseconds
+	// The times of the row and of its bar, in milliseconds.
+	at, from, to float64
 }
 
 // rowKind says how the bar of a row is drawn. It is a class of the page.

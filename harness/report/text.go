@@ -32,6 +32,26 @@ type TextOptions struct {
 // Wording adapts advice to the user, who may for example have to change a plan instead of a flag.
 type Wording interface{ Reword(advice string) string }
 
+// printer writes the reports of one run for the terminal.
+type printer struct {
+	*basePrinter
+	textLayout
+	drawn       int // see draw
+	leaderLines int // written so far; they do not displace the table of unavailability
+}
+
+// textLayout says what a report leaves out to fit on a screen.
+type textLayout struct {
+	faults        int // the most faults in a timeline; 0 means all
+	leaders       int // see leaderRows
+	noTimeline    bool
+	rowPerService bool // the grid has only the worst of each service's faults
+}
+
+func newPrinter(options TextOptions) *printer {
+	return &printer{basePrinter: newBasePrinter(options), textLayout: textLayout{leaders: maxExampleLeaders}, drawn: maxDrawnOps}
+}
+
 // Text writes the result for the terminal: the verdict, what happened, and what to type next. It fits on a screen of 24
 // lines, unless options.Full asks for all facts. No line is wider than options.Width, except for a single long word of a
 // command or path, which must stay whole to be pasted.
@@ -88,8 +108,8 @@ func withWhyCommand(text []byte, in Input, options TextOptions, screen int) []by
 	return text
 }
 
-// renderText returns the output of [Text]. The layout applies unless options.Full is set.
-func renderText(in Input, options TextOptions, layout textLayout) []byte {
+// renderText returns the output of [Text]. The limits apply unless options.Full is set.
+func renderText(in Input, options TextOptions, limits textLayout) []byte {
 	p := newPrinter(options)
 	below := 1 // commands at the end
 	if options.Runs == "" {
@@ -107,7 +127,7 @@ func renderText(in Input, options TextOptions, layout textLayout) []byte {
 		p.full(in)
 	} else {
 		p.drawn = maxTextOps
-		p.textLayout = layout
+		p.textLayout = limits
 		p.trouble(in.Results)
 		p.counterexample(in)
 		above := p.out.Len()
@@ -132,7 +152,6 @@ func fullText(in Input) string {
 const (
 	maxTextRows   = 12
 	maxTextKinds  = 4
-	maxTextOps    = 6
 	maxTextLines  = 20
 	maxTextFaults = 4
 )

@@ -229,7 +229,7 @@ func TestATimelineOfManyFaultsFitsOnAScreen(t *testing.T) {
 }
 
 func TestAFlagStaysOnTheLineOfItsValue(t *testing.T) {
-	p := newPrinter(TextOptions{})
+	p := newBasePrinter(TextOptions{})
 	p.pasted("rerun", "capsize run shop --speaks http --call 'read=GET /{key}' --call 'write=PUT /{key} {value}'")
 	if got := p.out.String(); !strings.Contains(got, "--call 'write=PUT /{key} {value}'") {
 		t.Errorf("got\n%s", got)

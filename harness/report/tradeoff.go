@@ -59,11 +59,11 @@ func (c *Comparison) servesInTime(t *Compared) bool {
 	outage, hasSides := t.Metrics[metricOutage]
 	switch {
 	case !hasSides:
-		return t.Metrics[metricAvailability].value >= minAvailability
+		return valueOf(t.Metrics[metricAvailability]) >= minAvailability
 	case c.MaxOutageMS > 0:
-		return outage.value <= c.MaxOutageMS
+		return valueOf(outage) <= c.MaxOutageMS
 	}
-	return !math.IsInf(outage.value, 1)
+	return !math.IsInf(valueOf(outage), 1)
 }
 
 // compareResults orders targets by their verdict, and then by whether they met the availability need.
@@ -79,5 +79,5 @@ func compareResults(a, b *Compared) int {
 
 // compareTargets is compareResults, followed by the length of the outage.
 func compareTargets(a, b *Compared) int {
-	return cmp.Or(compareResults(a, b), cmp.Compare(a.Metrics[metricOutage].value, b.Metrics[metricOutage].value))
+	return cmp.Or(compareResults(a, b), cmp.Compare(valueOf(a.Metrics[metricOutage]), valueOf(b.Metrics[metricOutage])))
 }

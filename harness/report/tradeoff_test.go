@@ -48,16 +48,50 @@ func searched(target *Compared) *Compared {
 	return target
 }
 
-// everyTradeoff has a target in each corner of the trade-off, the worst first.
+// contender is what a comparison knows of a target before it is added.
+type contender struct {
+	Name      string
+	Runs      []Input
+	Passed    int // simulated runs of a search
+	Overrides []harness.Override
+}
+
+// contenders returns a target for each corner of the trade-off, the worst first. They suit a comparison that requires durability and
+// limits the outage to 2 s. Each run has a directory of its own.
+func contenders() []contender {
+	valid := func(ops int, outageMS float64) Input { return withOutage(fixtureOf(ops), outageMS) }
+	overrides := []harness.Override{{Name: "down-after", Value: "1000", Default: "30000", Timeout: true}, {Name: "fsync", Value: "no"}}
+	all := []contender{
+		{Name: "hopeless", Runs: []Input{withOutage(lossy(), 0)}},
+		{Name: "lossy", Runs: []Input{withOutage(lossy(), 100)}, Overrides: overrides},
+		{Name: "stalled", Runs: []Input{valid(400, 0)}},
+		{Name: "slow", Runs: []Input{valid(400, 2500)}, Passed: 30},
+		{Name: "quick", Runs: []Input{valid(400, 2900), valid(500, 1600), valid(600, 1200)}, Passed: 30},
+	}
+	for _, c := range all {
+		for i := range c.Runs {
+			c.Runs[i].Folder = fmt.Sprintf("%s-%d", c.Name, i)
+		}
+	}
+	return all
+}
+
+// everyTradeoff compares the [contenders].
 func everyTradeoff() *Comparison {
-	c := &Comparison{Require: "durable", For: "sessions", MaxOutageMS: 2000, Targets: []*Compared{
-		targetWith("hopeless", withOutage(lossy(), 0)),
-		targetWith("lossy", withOutage(lossy(), 100)),
-		targetWith("stalled", withOutage(fixtureOf(400), 0)),
-		searched(targetWith("slow", withOutage(fixtureOf(400), 2500))),
-		searched(targetWith("quick", withOutage(fixtureOf(400), 2900), withOutage(fixtureOf(500), 1600), withOutage(fixtureOf(600), 1200))),
-	}}
-	c.Targets[1].Overrides = []harness.Override{{Name: "down-after", Value: "1000", Default: "30000", Timeout: true}, {Name: "fsync", Value: "no"}}
+	c := &Comparison{Require: "durable", For: "sessions", MaxOutageMS: 2000}
+	for _, given := range contenders() {
+		target := &Compared{Target: given.Name}
+		for _, in := range given.Runs {
+			target.Add(in)
+		}
+		if given.Passed > 0 {
+			target.Search = &Search{Passed: make([]uint64, given.Passed)}
+		}
+		if given.Overrides != nil {
+			target.Overrides = given.Overrides
+		}
+		c.Targets = append(c.Targets, target)
+	}
 	c.Finish()
 	return c
 }
@@ -220,7 +254,7 @@ func TestEveryNumberIsOnThePageThatItLinksTo(t *testing.T) {
 	metrics := map[string]string{}
 	for _, target := range c.Targets {
 		for _, in := range target.runs {
-			metrics[in.Folder] = html.UnescapeString(regexp.MustCompile(`(?s)id="metrics".*?</details>`).FindString(htmlOf(t, in)))
+			metrics[in.Folder] = html.UnescapeString(regexp.MustCompile(`(?s)id="metrics".*?</details>`).FindString(rendered(t, HTML, in)))
 		}
 	}
 	links := regexp.MustCompile(`href="([^"]+)/report.html#metrics">(.+?)</a>`).FindAllStringSubmatch(page, -1)

@@ -105,7 +105,7 @@ func (c *Compared) AddWrongClock(in Input) { c.AddTrial(ClockSkew, in) }
 // A guarantee that no run with its fault could check is undecided, whatever the partitions showed.
 func (c *Compared) AddTrial(kind Trial, in Input) {
 	r := in.Results
-	run := evidenceOf(kind, in)
+	evidence := evidenceOf(kind, in)
 	result := trialResult{kind: kind, run: len(c.evidence), folder: in.Folder}
 	c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
 	if kind == FlatOut && correctness.IsConclusive(r) {
@@ -123,7 +123,7 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 
 	_, countsLosses := lostReading(in)
 	switch {
-	case !run.CanPass():
+	case !evidence.CanPass():
 		result.textIfClean = "inconclusive (" + whyInconclusive(r) + ")"
 	case kind == FlatOut:
 		result.textIfClean = harness.Number(int(c.Rate)) + " ops/s on this host"
@@ -135,7 +135,7 @@ func (c *Compared) AddTrial(kind Trial, in Input) {
 		result.textIfClean = "no violation in 1 run"
 	}
 
-	c.evidence = append(c.evidence, run)
+	c.evidence = append(c.evidence, evidence)
 	c.trials = append(c.trials, result)
 	c.assess()
 }

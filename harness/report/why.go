@@ -28,7 +28,7 @@ type evidenceGroup struct {
 const maxConclusions = 20
 
 func whySectionOf(in Input) *whySection {
-	e := in.why
+	e := extrasOf(&in).Why
 	if e == nil || len(in.Results.Findings) == 0 {
 		return nil
 	}
