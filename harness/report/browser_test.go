@@ -26,6 +26,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/internal/browsertest"
 )
 
@@ -33,7 +34,7 @@ import (
 // without scripts or a style sheet, follow the colour scheme, and fit on a phone.
 func TestBrowser(t *testing.T) {
 	var b bytes.Buffer
-	if err := HTML(&b, violation(3000)); err != nil {
+	if err := HTML(&b, reporttest.Violation(3000)); err != nil {
 		t.Fatal(err)
 	}
 	whole := b.String()
@@ -80,7 +81,7 @@ func TestBrowser(t *testing.T) {
 // seen without scrolling.
 func TestEveryPageInABrowser(t *testing.T) {
 	browser := browsertest.Start(t)
-	foreign := violation(400)
+	foreign := reporttest.Violation(400)
 	foreign.Info, foreign.Folder = harness.RunInfo{}, ""
 	comparison := aComparison()
 	page := func(in Input) func(io.Writer) error { return func(w io.Writer) error { return HTML(w, in) } }
@@ -88,18 +89,18 @@ func TestEveryPageInABrowser(t *testing.T) {
 		render func(io.Writer) error
 		seen   string // without scrolling
 	}{
-		"violation":    {page(violation(400)), "n3 returned 9 for r7"},
-		"explained":    {page(withExplanation(violation(400))), "Why: stale read"},
-		"many nodes":   {page(inLargeCluster(withExplanation(violation(400)))), "Why: stale read"},
-		"transactions": {page(skewed()), "append 3 to y"},
-		"allowed":      {page(allowed(400)), "n3 returned 9 for r7"},
-		"valid":        {page(fixtureOf(400)), "Responses by client"},
-		"unknown":      {page(vacuous(400)), "? Unknown"},
-		"error":        {page(broken(400)), "! Error"},
+		"violation":    {page(reporttest.Violation(400)), "n3 returned 9 for r7"},
+		"explained":    {page(reporttest.WithExplanation(reporttest.Violation(400))), "Why: stale read"},
+		"many nodes":   {page(reporttest.InLargeCluster(reporttest.WithExplanation(reporttest.Violation(400)))), "Why: stale read"},
+		"transactions": {page(reporttest.WriteSkew()), "append 3 to y"},
+		"allowed":      {page(reporttest.Allowed(400)), "n3 returned 9 for r7"},
+		"valid":        {page(reporttest.Valid(400)), "Responses by client"},
+		"unknown":      {page(reporttest.Inconclusive(400)), "? Unknown"},
+		"error":        {page(reporttest.Broken(400)), "! Error"},
 		"elsewhere":    {page(foreign), "n3 returned 9 for r7"},
 		"comparison":   {comparison.HTML, "after acknowledging them"}, // the last row of the map
-		"night":        {func(w io.Writer) error { return NightHTML(w, aNight("")) }, "First seen in db"},
-		"hostile":      {page(poisoned(strings.Join(hostile()[:5], " "))), "Violation"},
+		"night":        {func(w io.Writer) error { return NightHTML(w, reporttest.Night("")) }, "First seen in db"},
+		"hostile":      {page(reporttest.Poisoned(strings.Join(reporttest.HostileStrings()[:5], " "))), "Violation"},
 	} {
 		var b bytes.Buffer
 		if err := c.render(&b); err != nil {
@@ -147,11 +148,11 @@ func TestPagesOnPaper(t *testing.T) {
 	browser := browsertest.Start(t)
 	comparison := aComparison()
 	var others [2]strings.Builder
-	if err := errors.Join(comparison.HTML(&others[0]), NightHTML(&others[1], aNight(""))); err != nil {
+	if err := errors.Join(comparison.HTML(&others[0]), NightHTML(&others[1], reporttest.Night(""))); err != nil {
 		t.Fatal(err)
 	}
 	const a4 = 718 // pixels between the margins
-	for name, html := range map[string]string{"run": rendered(t, HTML, violation(400)), "comparison": others[0].String(), "night": others[1].String()} {
+	for name, html := range map[string]string{"run": reporttest.Rendered(t, HTML, reporttest.Violation(400)), "comparison": others[0].String(), "night": others[1].String()} {
 		v := visit(t, browser, html, "dark", a4, true, func(page tab) {
 			if _, err := chromedp.Call(page.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 				Media: "print", Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}}); err != nil {
@@ -170,10 +171,10 @@ func TestPagesOnPaper(t *testing.T) {
 	}
 }
 
-// aComparison compares the [contenders].
+// aComparison compares the [reporttest.Contenders].
 func aComparison() *Comparison {
 	c := &Comparison{Require: "durable", For: "sessions", MaxOutageMS: 2000}
-	for _, given := range contenders() {
+	for _, given := range reporttest.Contenders() {
 		target := &Compared{Target: given.Name}
 		for _, in := range given.Runs {
 			target.Add(in)

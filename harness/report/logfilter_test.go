@@ -9,15 +9,17 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
+	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/internal/browsertest"
 )
 
 func TestLogFilters(t *testing.T) {
-	in := violation(400)
+	in := reporttest.Violation(400)
 	evil := `<img src=x onerror=alert(1)> (.*`
 	in.Logs["n4"] = append([]byte("2026-11-23T12:37:22.9Z "+evil+"\n"), in.Logs["n4"]...)
-	rows := len(pageOf(in).Story.Rows) - 1 // without the gap
-	browser, html := browsertest.Start(t), rendered(t, HTML, in)
+	rows := len(run.PageOf(in).Story.Rows) - 1 // without the gap
+	browser, html := browsertest.Start(t), reporttest.Rendered(t, HTML, in)
 	if v := visit(t, browser, html, "light", 1280, false, nil); strings.Contains(v.text, "\nText") || !strings.Contains(v.text, evil) {
 		t.Errorf("without its script, the page has filters or lacks a line:\n%s", v.text)
 	}

@@ -1,82 +1,99 @@
 package report
 
 import (
-	"errors"
-	"io"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"os"
 	"path/filepath"
+	"reflect"
+	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/capsize-dev/capsize/harness/store"
 )
 
-func TestWriteFiles(t *testing.T) {
-	dir := t.TempDir()
-	for range 2 { // the second time it replaces the files
-		if err := WriteFiles(dir, fixtureOf(400)); err != nil {
+// TestNoUnescapedHTML: the package must not use the types that turn off the escaping of html/template.
+func TestNoUnescapedHTML(t *testing.T) {
+	public, _ := filepath.Glob("*.go") // the patterns are valid
+	internal, _ := filepath.Glob("internal/*/*.go")
+	if len(public) == 0 || len(internal) < 10 {
+		t.Fatalf("found only %d and %d sources", len(public), len(internal))
+	}
+	trusted := regexp.MustCompile(`template\.(HTML|HTMLAttr|JS|JSStr|CSS|URL|Srcset)\b|"text/template"`)
+	for _, path := range append(public, internal...) {
+		text, err := os.ReadFile(path)
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	for _, e := range entries {
-		names = append(names, e.Name())
-	}
-	if got := strings.Join(names, " "); got != "junit.xml report.html report.md" {
-		t.Errorf("the folder holds %s", got)
-	}
-	if err := WriteFiles(filepath.Join(dir, "nowhere"), fixtureOf(400)); !errors.Is(err, os.ErrNotExist) ||
-		strings.Count(err.Error(), "write ") != 3 {
-		t.Errorf("a folder that is not there: %v", err)
-	}
-}
-
-func TestWriteFilesKeepsTheOldFileWhenARendererFails(t *testing.T) {
-	folder := store.Folder{Dir: t.TempDir()}
-	path := folder.Path(store.ReportFile)
-	if err := os.WriteFile(path, []byte("old"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	broken := map[string]func(io.Writer, Input) error{
-		"a panic":  func(io.Writer, Input) error { panic("no such lane") },
-		"an error": func(io.Writer, Input) error { return errors.New("no such lane") },
-		"an index": func(_ io.Writer, in Input) error { _ = in.Results.Findings[len(in.History.Pairs)]; return nil },
-	}
-	for name, render := range broken {
-		err := writeFile(folder, store.ReportFile, Input{}, render)
-		if err == nil || !strings.Contains(err.Error(), "render report.html") {
-			t.Errorf("%s came back as %v", name, err)
-		}
-		if text, _ := os.ReadFile(path); string(text) != "old" {
-			t.Errorf("%s: the old report was changed to %q", name, text)
+		for n, line := range strings.Split(string(text), "\n") {
+			if trusted.MatchString(line) && !strings.Contains(line, "//") && path != "report_test.go" {
+				t.Errorf("%s:%d trusts a string: %s", path, n+1, line)
+			}
 		}
 	}
 }
 
-// TestZeroInput: the zero value of Input can be rendered, and its verdict is unknown.
-func TestZeroInput(t *testing.T) {
-	for name, text := range renderAll(t, Input{}) {
-		if !strings.Contains(strings.ToLower(text), "unknown") {
-			t.Errorf("%s of nothing does not say unknown:\n%s", name, text)
+// TestTheCommentOfAnAliasNamesEveryMember: go doc does not follow an alias, so its comment is all that a reader sees of the type.
+func TestTheCommentOfAnAliasNamesEveryMember(t *testing.T) {
+	examples := map[string]any{}
+	for _, example := range []any{
+		new(Bug), new(Calls), new(Choice), new(Compared), new(Comparison), new(Cost), new(Input), new(Outcome), new(Reading),
+		new(Run), new(Runs), new(Search), new(TextOptions), new(Trial), new(Wording),
+	} {
+		examples[reflect.TypeOf(example).Elem().Name()] = example
+	}
+
+	comments := aliasComments(t)
+	if len(comments) != len(examples) {
+		t.Fatalf("the package has %d aliases, but this test knows %d", len(comments), len(examples))
+	}
+	for name, comment := range comments {
+		for _, member := range membersOf(reflect.TypeOf(examples[name])) {
+			if !regexp.MustCompile(`\b` + member + `\b`).MatchString(comment) {
+				t.Errorf("the comment of %s does not name %s", name, member)
+			}
 		}
 	}
 }
 
-func renderAll(t *testing.T, in Input) map[string]string {
+// aliasComments returns the comments of the package's aliases, by their names.
+func aliasComments(t *testing.T) map[string]string {
 	t.Helper()
-	all := map[string]string{}
-	forms := map[string]func(io.Writer, Input) error{"html": HTML, "markdown": Markdown, "junit": JUnit,
-		"text": func(w io.Writer, in Input) error { return Text(w, in, TextOptions{}) }}
-	for name, render := range forms {
-		var b strings.Builder
-		if err := render(&b, in); err != nil {
-			t.Fatalf("%s: %v", name, err)
+	comments := map[string]string{}
+	sources, _ := filepath.Glob("*.go") // the pattern is valid
+	for _, path := range sources {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
 		}
-		all[name] = b.String()
+		for _, declaration := range file.Decls {
+			group, isGroup := declaration.(*ast.GenDecl)
+			if !isGroup || group.Tok != token.TYPE {
+				continue
+			}
+			if spec := group.Specs[0].(*ast.TypeSpec); spec.Assign.IsValid() {
+				comments[spec.Name.Name] = group.Doc.Text()
+			}
+		}
 	}
-	return all
+	return comments
+}
+
+// membersOf returns the exported fields and methods of a type, given a pointer to it.
+func membersOf(pointer reflect.Type) (names []string) {
+	withMethods := pointer
+	switch named := pointer.Elem(); named.Kind() {
+	case reflect.Interface:
+		withMethods = named
+	case reflect.Struct:
+		for field := range named.Fields() {
+			if field.IsExported() {
+				names = append(names, field.Name)
+			}
+		}
+	}
+	for method := range withMethods.Methods() {
+		names = append(names, method.Name)
+	}
+	return names
 }

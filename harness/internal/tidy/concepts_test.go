@@ -54,7 +54,7 @@ var concepts = []concept{
 		name: "a suggested command",
 		pattern: `^"[^"]*\bcapsize [a-z]+( [^"]*)? " \+ [^"]|\+ (report\.)?AllowCommand$|^fmt\.\w+f\((\w+, )?"[^"]*\bcapsize [a-z]+( --[a-z-]+)* %s|` +
 			`^strings\.(Cut|Trim|Replace)\w*\([\w.]*\.(Repro|Command|Bisect),`,
-		except:  []string{"internal/cmdline/", "harness/report/gather.go"}, // the second has two released constants
+		except:  []string{"internal/cmdline/", "harness/report/internal/run/gather.go"}, // the second has a released constant
 		instead: "build a cmdline.Command",
 		planted: []string{
 			`_ = "capsize repro " + shell.Path(ref)`, `_ = run + report.AllowCommand`, `fmt.Fprintf(w, "do capsize explain %s", run)`,

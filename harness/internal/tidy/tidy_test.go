@@ -22,7 +22,7 @@ const module = "github.com/capsize-dev/capsize"
 // rule says which folders may import a package, and why no others may.
 type rule struct {
 	imports string   // an import path, or a prefix of several
-	only    []string // the folders that may import it
+	only    []string // the folders that may import it, with their subfolders unless they end in "/."
 	why     string
 }
 
@@ -39,8 +39,24 @@ var rules = []rule{
 	{module + "/nemesis", []string{"cmd", "harness/harnesstest", "harness/plans"}, "faults plug into the harness; a fault knows no workload"},
 	{module + "/workloads", []string{"cmd"}, "workloads plug into the harness; a target knows none of them"},
 	{module + "/checkers", []string{"cmd", "workloads"}, "checkers plug into workloads; the harness knows none of them"},
+	{module + "/harness/report/internal/figure", reportAnd("run", "compare", "series", "reporttest"), reportOrder},
+	{module + "/harness/report/internal/run", reportAnd("compare", "series"), reportOrder},
+	{module + "/harness/report/internal/compare", reportAnd("series"), reportOrder},
+	{module + "/harness/report/internal/series", reportAnd(), reportOrder},
+	{module + "/harness/report/internal/reporttest", nil, "it is for tests"},
 	{"math/rand", nil, "randomness is math/rand/v2 with a generator passed in"},
 	{"log", nil, "logs are log/slog; log.Fatal would exit with the code of a violation"},
+}
+
+const reportOrder = "the packages of reports import only leftwards in layout < figure < run < compare < series < report"
+
+// reportAnd returns the folders of package report and of some of its internal packages.
+func reportAnd(internal ...string) []string {
+	folders := []string{"harness/report/."}
+	for _, name := range internal {
+		folders = append(folders, "harness/report/internal/"+name)
+	}
+	return folders
 }
 
 func TestImportsFollowTheFlowOfData(t *testing.T) {
@@ -78,7 +94,7 @@ func (r rule) covers(imported string) bool {
 
 func (r rule) allows(folder string) bool {
 	for _, f := range r.only {
-		if folder == f || strings.HasPrefix(folder, f+"/") {
+		if folder == strings.TrimSuffix(f, "/.") || strings.HasPrefix(folder, f+"/") {
 			return true
 		}
 	}

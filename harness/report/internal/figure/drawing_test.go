@@ -1,0 +1,75 @@
+package figure
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+)
+
+func TestACrashIsShownWithItsStack(t *testing.T) {
+	crash := harness.Finding{Log: "panic: \x1b[31mred\n" + strings.Repeat("\tmain.go:7\n", 100)}
+	text := Draw(crash, harness.Results{}, nil, 80, MaxDrawnOps, layout.Style{})
+	if !strings.HasPrefix(text, "panic: \\x1b[31mred\n  main.go:7\n") || strings.Count(text, "\n") != MaxStack {
+		t.Errorf("it is shown as\n%s", text)
+	}
+}
+
+func TestAnExitIsShownWithTheLastLinesOfItsLog(t *testing.T) {
+	exit := harness.Finding{Guarantee: harness.StaysUp, Log: strings.Repeat("loading\n", 9) + "bad file format"}
+	if text := Draw(exit, harness.Results{}, nil, 80, 2, layout.Style{}); text != "loading\nbad file format\n" {
+		t.Errorf("it is shown as\n%s", text)
+	}
+}
+
+func TestTheStackOfACrashShowsJavasException(t *testing.T) {
+	frames := strings.Repeat("\tat org.example.Server.start(Server.java:40)\n", 40)
+	log := "java.lang.IllegalStateException: no store\n" + frames + "Caused by: java.io.IOException: bad header\n" + frames
+	want := "java.lang.IllegalStateException: no store\n  at org.example.Server.start(Server.java:40)\n  ...\n" +
+		"Caused by: java.io.IOException: bad header\n  at org.example.Server.start(Server.java:40)\n  ...\n"
+	if got := StackOf(harness.Finding{Guarantee: harness.StaysUp, Log: harness.Excerpt(log)}, 80, 4); got != want {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
+func TestTheStackOfACrashShowsAFatalJavaErrorInsteadOfLaterLines(t *testing.T) {
+	want := "[2026-01-01 00:00:24,161] ERROR Encountered fatal fault\njava.lang.IllegalStateException: no store\n"
+	log := want + strings.Repeat("\tat org.example.Server.start(Server.java:40)\n", 40) +
+		strings.Repeat("[2026-01-01 00:00:24,169] INFO Starting a thread\n", 40)
+	want += "  at org.example.Server.start(Server.java:40)\n  ...\n"
+	if got := StackOf(harness.Finding{Guarantee: harness.StaysUp, Log: harness.Excerpt(log)}, 80, 4); got != want {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
+func TestStampOf(t *testing.T) {
+	zone := time.FixedZone("", 2*60*60)
+	origin := time.Date(2026, 11, 23, 14, 37, 11, 0, zone)
+	for line, want := range map[string]float64{
+		"2026-11-23T12:37:12.500Z [INFO]  raft: entering follower state":    1500,
+		"2026-11-23T12:37:12.500+0000 [WARN]  raft: heartbeat timeout":      1500,
+		"2026-11-23T14:37:12.5+02:00 x":                                     1500,
+		"time=2026-11-23T12:37:12.500Z level=INFO msg=hello":                1500,
+		`{"level":"warn","ts":"2026-11-23T12:37:12.500123Z","msg":"slow"}`:  1500.123,
+		"2026/11/23 14:37:12.500000 a line of Go's log, in local time":      1500,
+		"2026-11-23 12:37:12.500 UTC [41] LOG:  checkpoint starting":        1500,
+		"2026-11-23 12:37:13,250 UTC - INFO  [main:QuorumPeer@123] - hello": 2250,
+		"1:M 23 Nov 2026 14:37:12.500 * Redis":                              1500,
+		"2026-11-23  4:37:11 0 [Note] MariaDB":                              -36e6,
+		"2026-11-23T12:37:11Z exactly at the beginning":                     0,
+		"2026-11-23T12:37:10Z before the load":                              -1000,
+	} {
+		at, _, ok := StampOf(line, origin)
+		if got := layout.Milliseconds(at.Sub(origin)); !ok || got != want {
+			t.Errorf("%s: got %v ms (%v), want %v", line, got, ok, want)
+		}
+	}
+	for _, line := range []string{"", "goroutine 1 [running]:", "2026-13-45T99:99:99Z", strings.Repeat("x",
+		100) + "2026-11-23T12:37:12Z"} {
+		if at, _, ok := StampOf(line, origin); ok {
+			t.Errorf("%q has the time %v", line, at)
+		}
+	}
+}

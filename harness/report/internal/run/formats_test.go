@@ -1,0 +1,103 @@
+package run
+
+import (
+	"bytes"
+	"encoding/xml"
+	"strings"
+	"testing"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report/internal/figure"
+	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
+)
+
+func TestJUnitDialect(t *testing.T) {
+	interrupted := reporttest.Valid(400)
+	interrupted.Results.Interrupted = true
+	broke := reporttest.Violation(400)
+	broke.Results.Error = "disk full"
+	slow := reporttest.Valid(400)
+	slow.Results.Missed = []string{"p99=1ms"}
+	set := reporttest.Violation(400)
+	set.Results.Checks[0].Name = "set"
+	for name, test := range map[string]struct {
+		in                 figure.Input
+		failure, errorType string
+	}{
+		"valid":                           {reporttest.Valid(400), "", ""},
+		"violation":                       {reporttest.Violation(400), "linearizability", ""},
+		"violation of another check":      {set, "set", ""},
+		"violation, and the disk is full": {broke, "linearizability", ""},
+		"too slow":                        {slow, "slow", ""},
+		"unknown":                         {reporttest.Inconclusive(400), "", "unknown"},
+		"environment":                     {reporttest.Broken(400), "", "environment"},
+		"interrupted":                     {interrupted, "", "interrupted"},
+		"nothing":                         {figure.Input{}, "", "unknown"},
+	} {
+		var b strings.Builder
+		if err := JUnit(&b, test.in); err != nil {
+			t.Fatal(err)
+		}
+		var suite layout.JUnitSuite
+		if err := xml.Unmarshal([]byte(b.String()), &suite); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if (test.failure != "") != (suite.Failures == 1) || (test.errorType != "") != (suite.Errors == 1) ||
+			suite.Tests != 1 {
+			t.Errorf("%s: %d failures and %d errors of %d tests", name, suite.Failures, suite.Errors, suite.Tests)
+		}
+		if p := suite.Cases[0].Failure; (p != nil) != (test.failure != "") || p != nil && p.Type != test.failure {
+			t.Errorf("%s: failure %+v", name, p)
+		}
+		if p := suite.Cases[0].Error; (p != nil) != (test.errorType != "") || p != nil && p.Type != test.errorType {
+			t.Errorf("%s: error %+v", name, p)
+		}
+	}
+}
+
+func TestForeignHistory(t *testing.T) {
+	in := reporttest.Violation(400)
+	in.Info, in.Folder, in.Results.Run, in.Results.Repro = harness.RunInfo{}, "", "store/latest/history.edn",
+		"capsize check store/latest/history.edn"
+	in.Results.Notes = []string{"guessed the model cas-register."}
+	all := renderAll(t, in)
+	for name, text := range all {
+		if !strings.Contains(text, "capsize check store/latest/history.edn") {
+			t.Errorf("%s does not say how to check the file again", name)
+		}
+		if name != "junit" && name != "markdown" && !strings.Contains(text, "uessed the model cas-register") {
+			t.Errorf("%s does not say what was guessed", name)
+		}
+		if strings.Contains(text, "seed 8821") || strings.Contains(text, "/report.html") {
+			t.Errorf("%s speaks of a run that there was none of", name)
+		}
+	}
+}
+
+func TestNoGuaranteeIsClaimedBesideMalformedResponses(t *testing.T) {
+	res := reporttest.Valid(400).Results
+	claimed := strongest(res)
+	res.Accounting.Malformed = 1
+	if got := strongest(res); got != "unknown" || claimed == got {
+		t.Errorf("the strongest guarantee is %q with a malformed response, and %q without", got, claimed)
+	}
+}
+
+func TestEveryReportSaysWhatWasLeftOut(t *testing.T) {
+	o := reporttest.NoCAS[0]
+	for name, in := range reporttest.EveryVerdict(200) {
+		in.Results.LeftOut = reporttest.NoCAS
+		var text, page bytes.Buffer
+		if err := Text(&text, in, layout.TextOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		reporttest.SaysOnce(t, name, text.String(), o.Summary, o.Reason, o.Request, "response 405")
+
+		if err := HTML(&page, in); err != nil {
+			t.Fatal(err)
+		}
+		_, body, _ := strings.Cut(page.String(), "<main>")
+		reporttest.SaysOnce(t, "the page of "+name, body, o.Summary, o.Reason, o.Request, "405 &lt;script&gt;evil")
+	}
+}

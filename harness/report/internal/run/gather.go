@@ -1,0 +1,96 @@
+package run
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/report/internal/figure"
+	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/why"
+)
+
+// maxLog is how many bytes at the end of a node's log are considered.
+const maxLog = 4 << 20
+
+// ReproCommand runs the plan in the folder of a run. The reports add the path of the folder, which may have moved.
+const ReproCommand = "capsize run " + store.ReproFile
+
+// Gather returns the input for the reports: the results, the history and the logs of the nodes. It reads the history
+// from the folder of the run unless res.Recorded holds it.
+func Gather(res harness.Results) (figure.Input, error) {
+	in := figure.Input{Results: res, Folder: res.Dir, Logs: map[string][]byte{}}
+	recorded := res.Recorded
+	folder := store.Folder{Dir: res.Dir}
+	if recorded == nil && res.Dir != "" {
+		rec, err := harness.Open(folder)
+		if err != nil {
+			return in, err
+		}
+		recorded = &rec
+	}
+	if recorded == nil {
+		return in, nil
+	}
+	in.Info, in.History, in.Events = recorded.Info, recorded.History, recorded.Events
+	completeServed(&in)
+	if res.Dir == "" {
+		return in, nil
+	}
+	in.Results.Repro = againCommand(res, in.Info)
+	figure.ExtrasOf(&in).Why, _ = why.Read(folder) // a report can do without it
+	for _, node := range in.Info.Nodes {
+		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it
+			in.Logs[node] = log
+		}
+	}
+	return in, nil
+}
+
+// againCommand returns the command that repeats a run which has a directory. That is the recorded command, unless it
+// would not work as a report shows it.
+func againCommand(res harness.Results, info harness.RunInfo) string {
+	if res.Require.String() != "" && res.Require.String() != info.Require.String() { // the run was checked again, with --require
+		if _, err := os.Stat(filepath.Join(res.Dir, store.ReproFile)); err == nil {
+			return PlanCommand(res.Dir, info).With("require", res.Require.String()).String()
+		}
+	}
+	if NeedsRunDirectory(res.Repro) {
+		return PlanCommand(res.Dir, info).String()
+	}
+	return res.Repro
+}
+
+// PlanCommand returns the command that runs the plan in the directory of a run.
+func PlanCommand(dir string, info harness.RunInfo) cmdline.Command {
+	return ReplayCommand("run", filepath.Join(dir, store.ReproFile), info)
+}
+
+// completeServed measures what the stored results of an earlier release lack, and keeps the figures that they have.
+func completeServed(in *figure.Input) {
+	hasSlow := func(f harness.FaultResult) bool {
+		return f.Served.SlowReads != harness.Sides{} || f.Served.SlowWrites != harness.Sides{}
+	}
+	stored := in.Results.Faults
+	if slices.ContainsFunc(stored, hasSlow) {
+		return
+	}
+
+	in.Results.MeasureServed(in.History, in.Info)
+	for i, f := range stored {
+		if f.Served != (harness.Served{}) {
+			measured := &in.Results.Faults[i].Served
+			f.Served.SlowReads = measured.SlowReads
+			f.Served.SlowWrites = measured.SlowWrites
+			*measured = f.Served
+		}
+	}
+}
+
+// NeedsRunDirectory reports whether a recorded command has to be replaced with one that names the run.
+func NeedsRunDirectory(command string) bool {
+	return command == ReproCommand || len(command) > layout.MaxCommandLength
+}

@@ -1,0 +1,371 @@
+package series
+
+import (
+	"cmp"
+	"embed"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/report/internal/figure"
+	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/runcount"
+)
+
+//go:embed *.html *.css
+var files embed.FS
+
+var templates = layout.Templates(files)
+
+// nightPage is a night as its page shows it.
+type nightPage struct {
+	nights.Night
+	About string // when it was, and how much was run
+	News  []newsCard
+	Known []failureRow
+	// Inconclusive has the causes of unknown verdicts.
+	Inconclusive []failureRow
+	Offers       []figure.Offer
+	Tested       []testedRow
+	Coverage     []coverageRow
+	Grid         nightGrid
+	Lists        []nightList
+}
+
+// nightList is a list of what needs a look for another reason than a failure.
+type nightList struct {
+	Title string
+	Rows  []listRow
+}
+
+type listRow struct{ Name, What, Report string }
+
+func nightPageOf(n nights.Night) nightPage {
+	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n)}
+	p.Headline = layout.Clean(n.Headline, layout.MaxSentenceLength)
+	p.Details = nil
+	for _, detail := range n.Details {
+		p.Details = append(p.Details, layout.Clean(detail, layout.MaxSentenceLength))
+	}
+	p.Tested = testedRows(n.Tested)
+	p.Coverage = coverageRows(n.Coverage)
+	p.addFailures()
+	for _, list := range []nightList{
+		{fixedFailures, fixRows(n.Fixed)},
+		{absentFailures, absenceRows(n.Absent)},
+		{allowedFailures, allowedRows(n.Allowed, len(n.Allowed))},
+		{hiddenBugs, runRows(n.Hidden)},
+		{layout.NoVerdictReasons, reasonRows(n, otherReasons(n))},
+		{doubtfulTests, doubtRows(n.Doubtful)},
+		{"Tests in which no run reached a verdict", runRows(n.Silent)},
+		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
+		{"Thread interleavings that were not covered", threadRows(n.Threaded)},
+		{"Operations that were left out", omissionRunRows(n.LeftOut)},
+		{"Missed a required metric", runRows(n.Late)},
+		{skippedTests, skippedRows(n.NotReached)},
+		{refusedTests, refusedRows(n.Refused)},
+	} {
+		if len(list.Rows) > 0 {
+			p.Lists = append(p.Lists, list)
+		}
+	}
+	return p
+}
+
+func unsimulatedRunRows(runs []nights.Run) []listRow {
+	var rows []listRow
+	for _, r := range runs {
+		rows = append(rows, listRow{Name: layout.TargetName(r.Target), What: fmt.Sprintf("with seed %d, %s", r.Seed, layout.Clean(r.Unsimulated, 300))})
+	}
+	return rows
+}
+
+// otherReasons returns the reasons for runs without a verdict that no identity describes: errors, and those of an earlier release.
+func otherReasons(n nights.Night) []nights.Reason {
+	return slices.DeleteFunc(slices.Concat(n.Reasons, n.Excused), func(r nights.Reason) bool { return r.Cause != "" && len(n.Inconclusive) > 0 })
+}
+
+func fixRows(fixes []nights.Fix) (rows []listRow) {
+	for _, f := range fixes {
+		name := layout.TargetName(f.Target) + ": " + layout.Clean(string(f.Identity), 300)
+		if f.Faults != "" {
+			name += " under " + layout.Clean(underOf(f.Faults), 100)
+		}
+		what := fmt.Sprintf("not in %s since %s", harness.Counted(f.Runs, "run"), day(f.LastSeen))
+		if f.Seeds > 0 {
+			what += ", nor with " + harness.Counted(f.Seeds, "recorded seed") + " on the changed server"
+		}
+		rows = append(rows, listRow{Name: name, What: what})
+	}
+	return rows
+}
+
+func absenceRows(absent []nights.Absence) (rows []listRow) {
+	for _, a := range absent {
+		what := "not in " + harness.Counted(a.Runs, "run")
+		if a.LastSeen != "" {
+			what += "; last seen on " + day(a.LastSeen)
+		}
+		rows = append(rows, listRow{Name: layout.Clean(a.Failure, 300), What: what + " (" + layout.Clean(a.Note, 300) + ")"})
+	}
+	return rows
+}
+
+func doubtRows(doubts []nights.Doubt) (rows []listRow) {
+	for _, d := range doubts {
+		rows = append(rows, listRow{Name: layout.Clean(d.Cell, 200), What: fmt.Sprintf("%d of %s", d.Runs, harness.Counted(d.Of, "run"))})
+	}
+	return rows
+}
+
+// The titles of lists that are also in the file for CI servers.
+const (
+	hiddenBugs      = "Known bugs that were not found"
+	silentTests     = "No verdict"
+	doubtfulTests   = "Tests in which most runs were inconclusive"
+	fixedFailures   = "Fixed"
+	absentFailures  = "Accepted failures that did not occur"
+	skippedTests    = "Did not fit in the time budget"
+	refusedTests    = "Not supported by the target"
+	allowedFailures = "Anomalies that violate no promise"
+)
+
+// allowedRows has a row for each target, with its most frequent anomalies.
+func allowedRows(failures []nights.Failure, most int) []listRow {
+	var rows []listRow
+	var kinds []string // of the last row
+	for _, f := range failures {
+		name, what := layout.TargetName(f.Target), fmt.Sprintf("%s in %d", layout.Clean(several(f.Anomaly), 60), f.Runs)
+		if len(rows) == 0 || rows[len(rows)-1].Name != name {
+			rows = append(rows, listRow{Name: name})
+			kinds = nil
+			what += " of " + harness.Counted(f.Of, "run")
+		}
+		kinds = append(kinds, what)
+		rows[len(rows)-1].What = harness.Listed(kinds, most)
+	}
+	return rows
+}
+
+func runRows(runs []nights.Run) []listRow {
+	var rows []listRow
+	for _, r := range runs {
+		rows = append(rows, listRow{layout.Clean(cmp.Or(r.Bug, r.Cell), 200), reasonText(r.What), reportIn(r.Folder)})
+	}
+	return rows
+}
+
+// reasonText returns the reason of a run for use in a paragraph. Each labelled line of an error becomes a sentence of its own.
+func reasonText(reason string) string {
+	var sentences []string
+	for _, section := range remedy.Stored(reason, nil).Sections() {
+		text := strings.ReplaceAll(section.Text.String(), "\\\n", "\n") // a command is on one line here
+		text = strings.TrimSuffix(layout.Sentence(text), ".")
+		if section.Label != "" {
+			text = layout.UpperFirst(string(section.Label)) + ": " + text
+		}
+		sentences = append(sentences, text)
+	}
+	return strings.Join(sentences, ". ")
+}
+
+// refusedRows has a row for each reason, without its advice.
+func refusedRows(runs []nights.Run) []listRow {
+	var rows []listRow
+	var tests []int // of each row
+	for _, r := range runs {
+		why, _, _ := strings.Cut(r.What, "\n")
+		row := listRow{Name: layout.TargetName(r.Target), What: layout.Sentence(why)}
+		i := slices.Index(rows, row)
+		if i < 0 {
+			i, rows, tests = len(rows), append(rows, row), append(tests, 0)
+		}
+		tests[i]++
+	}
+	for i := range rows {
+		rows[i].What += " (" + harness.Counted(tests[i], "test") + ")"
+	}
+	return rows
+}
+
+func reportIn(folder string) string {
+	return layout.LinkTo(folder, ".")
+}
+
+// reasonRows has a row for each reason: how many runs, and whose.
+func reasonRows(n nights.Night, reasons []nights.Reason) []listRow {
+	short := map[string]string{} // by cell
+	for _, c := range n.Plan {
+		short[c.Name] = c.Target + " under " + c.Faults
+	}
+	var rows []listRow
+	for _, r := range reasons {
+		name := fmt.Sprintf("%d of %s", r.Runs, harness.Counted(n.Runs+n.Virtual, "run"))
+		var tests []string
+		for _, cell := range r.Cells {
+			if test := layout.Clean(cmp.Or(short[cell], cell), 100); !slices.Contains(tests, test) {
+				tests = append(tests, test)
+			}
+		}
+		what := fmt.Sprintf("%s (seed %d; tests: %s)", reasonText(r.What), r.Seed, harness.Listed(tests, 5))
+		rows = append(rows, listRow{name, what, reportIn(r.Folder)})
+	}
+	return rows
+}
+
+// skippedRows has a row for each test, or for each target if there are many.
+func skippedRows(skipped []nights.Skipped) []listRow {
+	const many = 20
+	var rows []listRow
+	for _, s := range skipped {
+		what := "has never been run"
+		switch {
+		case s.Last != "":
+			what = "last run on " + day(s.Last)
+		case s.Bug != "":
+			what = "this known bug has never been found"
+		}
+		rows = append(rows, listRow{Name: layout.Clean(cmp.Or(s.Bug, s.Name), 200), What: what})
+	}
+	if len(rows) <= many {
+		return rows
+	}
+	rows = nil
+	for _, group := range skippedTargets(skipped) {
+		rows = append(rows, listRow{Name: group.target, What: group.about})
+	}
+	return rows
+}
+
+// skippedTarget says in short which tests of a target were not reached.
+type skippedTarget struct{ target, about string }
+
+func skippedTargets(skipped []nights.Skipped) []skippedTarget {
+	var order []string
+	faults := map[string][]string{} // by target, of each test
+	for _, s := range skipped {
+		target := layout.TargetName(s.Target)
+		if faults[target] == nil {
+			order = append(order, target)
+		}
+		if s.Bug != "" {
+			faults[target] = append(faults[target], "its known bug")
+		} else {
+			faults[target] = append(faults[target], layout.Clean(s.Faults, 60))
+		}
+	}
+	var groups []skippedTarget
+	for _, target := range order {
+		about := faults[target][0]
+		if tests := len(faults[target]); tests > 1 {
+			about = harness.Counted(tests, "test")
+		}
+		groups = append(groups, skippedTarget{target, about})
+	}
+	return groups
+}
+
+// day returns the date in the name of a night, such as 2 Jan, or else the name.
+func day(night string) string {
+	date, err := time.Parse(time.DateOnly, night[:min(len(night), len(time.DateOnly))])
+	if err != nil {
+		return layout.Clean(night, 60)
+	}
+	return date.Format("2 Jan")
+}
+
+// nightAbout says when a night was, and how much was run.
+func nightAbout(n nights.Night) string {
+	runs := harness.Counted(n.Runs, "run")
+	switch {
+	case n.Virtual > 0 && n.Runs == 0:
+		runs = harness.Counted(n.Virtual, "simulated run")
+	case n.Virtual > 0:
+		runs += " and " + harness.Counted(n.Virtual, "simulated run")
+	}
+	var bugs string
+	if n.Found > 0 {
+		bugs = harness.Counted(n.Found, "known bug") + " found, as expected"
+	}
+	if n.Runs+n.Virtual == 0 && n.Found > 0 {
+		runs, bugs = bugs, ""
+	}
+	text := fmt.Sprintf("Nightly run of %s: %s in %s", n.Began.Format("2 January"), runs, harness.HowLong(n.Spent))
+	if counts := runcount.Counts(n.Counts); counts.Valid < counts.Total() {
+		text += " (" + counts.String() + ")"
+	}
+	if bugs != "" {
+		text += ". " + layout.UpperFirst(bugs)
+	}
+	if len(n.Missing) > 0 {
+		text += ". Missing shards: " + strings.Join(n.Missing, ", ")
+	} else if !n.Finished {
+		text += ". The nightly run has not finished"
+	}
+	return text
+}
+
+func underOf(faults string) string {
+	switch faults {
+	case "", "none":
+		return "no faults"
+	case "swarm":
+		return "a swarm of faults"
+	}
+	return faults
+}
+
+// several returns the plural of an anomaly that has one: stale reads, lost writes.
+func several(anomaly string) string {
+	for _, noun := range []string{"read", "write", "update", "increment", "failure", "value", "crash", "record", "conflict", "duplicate"} {
+		if strings.HasSuffix(anomaly, noun) {
+			return anomaly + map[bool]string{true: "es", false: "s"}[noun == "crash"]
+		}
+	}
+	return anomaly
+}
+
+// NightHTML writes the page of a night. It makes no requests, and is complete without its script.
+func NightHTML(w io.Writer, n nights.Night) error {
+	return templates().ExecuteTemplate(w, "night.html", nightPageOf(n))
+}
+
+func omissionRunRows(runs []nights.Run) []listRow {
+	var rows []listRow
+	for _, r := range runs {
+		rows = append(rows, listRow{Name: layout.TargetName(r.Target), What: layout.Clean(r.LeftOut, 200)})
+	}
+	return rows
+}
+
+// threadRows has one row for all targets that need the same runtime to cover their threads.
+func threadRows(runs []nights.Run) []listRow {
+	var limits []harness.ThreadLimit
+	targets := map[harness.ThreadLimit][]string{}
+	for _, r := range runs {
+		if targets[r.Threads] == nil {
+			limits = append(limits, r.Threads)
+		}
+		targets[r.Threads] = append(targets[r.Threads], layout.TargetName(r.Target))
+	}
+
+	var rows []listRow
+	for _, limit := range limits {
+		note := limit.Note().Render(cmdline.StoredProgram, planKeys{})
+		rows = append(rows, listRow{Name: strings.Join(targets[limit], ", "), What: layout.Clean(note, 300)})
+	}
+	return rows
+}
+
+// planKeys names a setting whose key is its flag, for the reports of a nightly run, which has no flags for plans.
+type planKeys struct{}
+
+func (planKeys) Name(s remedy.Setting) string {
+	return fmt.Sprintf(`"%s: %s" in the plan`, s.Flag, strings.Join(s.Values, ","))
+}
