@@ -29,6 +29,7 @@ import (
 	harness_virtualtime "github.com/capsize-dev/capsize/harness/virtualtime"
 	nemesis "github.com/capsize-dev/capsize/nemesis"
 	targets "github.com/capsize-dev/capsize/targets"
+	targets_cassandra "github.com/capsize-dev/capsize/targets/cassandra"
 	targets_containers "github.com/capsize-dev/capsize/targets/containers"
 	targets_containers_agent "github.com/capsize-dev/capsize/targets/containers/agent"
 	targets_containers_agent_clock "github.com/capsize-dev/capsize/targets/containers/agent/clock"
@@ -37,9 +38,11 @@ import (
 	targets_containers_engine "github.com/capsize-dev/capsize/targets/containers/engine"
 	targets_containers_images "github.com/capsize-dev/capsize/targets/containers/images"
 	targets_etcd "github.com/capsize-dev/capsize/targets/etcd"
+	targets_kafka "github.com/capsize-dev/capsize/targets/kafka"
 	targets_local "github.com/capsize-dev/capsize/targets/local"
 	targets_lww "github.com/capsize-dev/capsize/targets/lww"
 	targets_mariadb "github.com/capsize-dev/capsize/targets/mariadb"
+	targets_mongodb "github.com/capsize-dev/capsize/targets/mongodb"
 	targets_native "github.com/capsize-dev/capsize/targets/native"
 	targets_native_disk "github.com/capsize-dev/capsize/targets/native/disk"
 	targets_native_hub "github.com/capsize-dev/capsize/targets/native/hub"
@@ -116,6 +119,8 @@ func _(v harness_history.Effects) {
 		Pauses:         *new(bool),
 		Stalls:         *new(bool),
 		ShiftsClocks:   *new(bool),
+		ClockAhead:     *new(time.Duration),
+		ClockDrift:     *new(float64),
 		Partitions:     *new(bool),
 		Shape:          *new(string),
 		Process:        *new(string),
@@ -125,6 +130,20 @@ func _(v harness_history.Effects) {
 }
 
 var _ func(v any) (list []any, isList bool) = harness_history.Elements
+
+func _(v harness_history.Endpoint) {
+	_ = harness_history.Endpoint{
+		Node:   *new(string),
+		Routed: *new(bool),
+	}
+	var _ func() string = v.By
+	var _ func(action string) string = v.Did
+	var _ func(node string) bool = v.MayReach
+	var _ func() string = v.On
+	var _ func() string = v.Server
+	var _ func() string = v.String
+}
+
 var _ error = harness_history.ErrEmpty
 var _ harness_history.Type = harness_history.Fail
 
@@ -178,6 +197,7 @@ func _(v harness_history.History) {
 	var _ func() string = v.Misread
 	var _ func(process int) (relaxed harness_history.History, original map[int]int) = v.Relaxed
 	var _ func(declared harness_history.Accesses) harness_history.History = v.WithAccesses
+	var _ func() harness_history.History = v.WithRouting
 }
 
 var _ func(v any) any = harness_history.Identity
@@ -219,12 +239,17 @@ func _(v harness_history.Op) {
 		Revision:        *new(int64),
 		Due:             *new(time.Duration),
 		Final:           *new(bool),
+		Recovery:        *new(bool),
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
 		Aborted:         *new(bool),
+		Abandoned:       *new(bool),
 		Malformed:       *new(bool),
+		RateLimited:     *new(bool),
+		Pending:         *new(bool),
 	}
 	var _ func() bool = v.Answered
+	var _ func() bool = v.WasServed
 }
 func _(v harness_history.Order) {
 }
@@ -237,10 +262,15 @@ func _(v harness_history.Pair) {
 		Output:          *new(any),
 		Outcome:         *new(harness_history.Type),
 		Final:           *new(bool),
+		Recovery:        *new(bool),
 		Hung:            *new(bool),
 		ConditionFailed: *new(bool),
 		Aborted:         *new(bool),
+		Abandoned:       *new(bool),
 		Malformed:       *new(bool),
+		RateLimited:     *new(bool),
+		Pending:         *new(bool),
+		Routed:          *new(bool),
 		Declared:        *new(harness_history.Access),
 		F:               *new(string),
 		Key:             *new(string),
@@ -253,6 +283,8 @@ func _(v harness_history.Pair) {
 	}
 	var _ func() harness_history.Access = v.Access
 	var _ func() bool = v.Answered
+	var _ func() harness_history.Endpoint = v.Endpoint
+	var _ func() bool = v.InLoad
 	var _ func() time.Duration = v.Latency
 	var _ func() (list []any, isList bool) = v.MicroOps
 	var _ func() bool = v.OnlyReads
@@ -260,6 +292,7 @@ func _(v harness_history.Pair) {
 	var _ func() bool = v.Returned
 	var _ func() bool = v.Stores
 	var _ func() bool = v.Timed
+	var _ func() bool = v.WasServed
 }
 func _(v harness_history.ParseError) {
 	_ = harness_history.ParseError{
@@ -275,6 +308,15 @@ func _(v harness_history.ParseError) {
 
 var _ func(line []byte) (harness_history.Op, error) = harness_history.ParseJSON
 var _ harness_history.StrikeState = harness_history.Planned
+
+func _(v harness_history.Prerequisites) {
+	_ = harness_history.Prerequisites{
+		EarlierWrite:    *new(bool),
+		ConcurrentWrite: *new(bool),
+		Restart:         *new(bool),
+	}
+}
+
 var _ harness_history.Order = harness_history.ProcessOrder
 var _ func(r io.Reader, name string, opts harness_history.ReadOptions) (harness_history.History, string, error) = harness_history.Read
 var _ func(path string, opts harness_history.ReadOptions) (harness_history.History, string, error) = harness_history.ReadFile
@@ -318,33 +360,36 @@ var _ harness_history.StrikeState = harness_history.Skipped
 
 func _(v harness_history.Strike) {
 	_ = harness_history.Strike{
-		ID:         *new(int),
-		Lane:       *new(int),
-		Fault:      *new(string),
-		PlannedAt:  *new(time.Duration),
-		When:       *new(string),
-		Event:      *new(string),
-		PlannedFor: *new(time.Duration),
-		Until:      *new(string),
-		Seed:       *new(uint64),
-		Optional:   *new(bool),
-		State:      *new(harness_history.StrikeState),
-		Nodes:      *new([]string),
-		Sides:      *new([][]string),
-		OneWay:     *new([][2]string),
-		Detail:     *new(string),
-		Start:      *new(time.Duration),
-		Began:      *new(time.Duration),
-		Heal:       *new(time.Duration),
-		End:        *new(time.Duration),
-		MayEnd:     *new(bool),
-		TookEffect: *new(bool),
-		Evidence:   *new(string),
-		Error:      *new(string),
-		Discards:   *new(bool),
-		Sites:      *new(map[string]int),
-		Damaged:    *new([]string),
-		Effects:    *new(harness_history.Effects),
+		ID:            *new(int),
+		Lane:          *new(int),
+		Fault:         *new(string),
+		PlannedAt:     *new(time.Duration),
+		When:          *new(string),
+		Event:         *new(string),
+		PlannedFor:    *new(time.Duration),
+		Until:         *new(string),
+		Seed:          *new(uint64),
+		Optional:      *new(bool),
+		Paced:         *new(bool),
+		State:         *new(harness_history.StrikeState),
+		Nodes:         *new([]string),
+		Sides:         *new([][]string),
+		OneWay:        *new([][2]string),
+		Detail:        *new(string),
+		Start:         *new(time.Duration),
+		Began:         *new(time.Duration),
+		Heal:          *new(time.Duration),
+		End:           *new(time.Duration),
+		MayEnd:        *new(bool),
+		TookEffect:    *new(bool),
+		Evidence:      *new(string),
+		Error:         *new(string),
+		Discards:      *new(bool),
+		Sites:         *new(map[string]int),
+		Damaged:       *new([]string),
+		Effects:       *new(harness_history.Effects),
+		Prerequisites: *new(harness_history.Prerequisites),
+		Restarted:     *new(time.Duration),
 	}
 	var _ func() bool = v.CutShort
 	var _ func(from time.Duration, to time.Duration) bool = v.Overlaps
@@ -428,10 +473,14 @@ func _(v harness.About) {
 		Prototype:        *new(func(runtime string) harness.Prototype),
 		LabelMessages:    *new(func() harness.MessageLabeler),
 		Quorum:           *new(bool),
+		Routed:           *new(bool),
+		NoSnapshots:      *new(bool),
 		AdminCommands:    *new([]string),
 		NeedsPeers:       *new([]string),
 		Upgrades:         *new([]harness.Upgrade),
 		Roles:            *new(harness.Roles),
+		Application:      *new(*harness.Application),
+		Invariants:       *new([]harness.Invariant),
 		Image:            *new(string),
 		Command:          *new(string),
 		Bug:              *new(string),
@@ -493,6 +542,18 @@ func _(v harness.Anomaly) {
 	var _ func(g harness.Guarantee) bool = v.Breaks
 }
 func _(v harness.Answer) {
+}
+func _(v harness.Application) {
+	_ = harness.Application{
+		Requests:     *new([]harness.Request),
+		Dependencies: *new([]string),
+	}
+}
+func _(v harness.ApplicationLoad) {
+	_ = harness.ApplicationLoad{
+		MaxElements: *new(int),
+		Heals:       *new(func() int),
+	}
 }
 func _(v harness.Ask) {
 	_ = harness.Ask{
@@ -852,6 +913,7 @@ func _(v harness.Env) {
 }
 
 var _ func(variables []string) ([]string, error) = harness.Environ
+var _ error = harness.ErrAbandoned
 var _ error = harness.ErrAborted
 var _ error = harness.ErrConditionFailed
 var _ error = harness.ErrMalformed
@@ -859,6 +921,8 @@ var _ error = harness.ErrNoCandidate
 var _ error = harness.ErrNotApplied
 var _ error = harness.ErrNothingLeft
 var _ error = harness.ErrOtherResults
+var _ error = harness.ErrPending
+var _ error = harness.ErrRateLimited
 var _ error = harness.ErrRefused
 var _ error = harness.ErrUnsupported
 var _ harness.Validity = harness.Error
@@ -885,6 +949,9 @@ func _(v harness.Event) {
 		OtherLeaders: *new(string),
 		Action:       *new(string),
 		InMemory:     *new(bool),
+		SharedBy:     *new(string),
+		InSync:       *new(string),
+		WillRestart:  *new(bool),
 	}
 }
 func _(v harness.EventKind) {
@@ -896,6 +963,9 @@ func _(v harness.Evidence) {
 		Text:       *new(string),
 	}
 }
+
+var _ harness.Guarantee = harness.ExactlyOnce
+
 func _(v harness.Examiner) {
 	_ = harness.Examiner{}
 	var _ func() = v.Close
@@ -941,6 +1011,11 @@ func _(v harness.FailedOperation) {
 		Malformed: *new(bool),
 	}
 }
+func _(v harness.FailureSpread) {
+	_ = harness.FailureSpread{
+		Untested: *new([]string),
+	}
+}
 func _(v harness.Fault) {
 	var _ harness.Fault = *new(interface {
 		Inject(ctx context.Context, cluster harness.Cluster, rng *math_rand_v2.Rand) (harness.Injection, error)
@@ -953,32 +1028,33 @@ func _(v harness.Fault) {
 }
 func _(v harness.FaultResult) {
 	_ = harness.FaultResult{
-		ID:             *new(int),
-		Lane:           *new(int),
-		Fault:          *new(string),
-		Detail:         *new(string),
-		State:          *new(string),
-		Nodes:          *new([]string),
-		Sides:          *new([][]string),
-		OneWay:         *new([][2]string),
-		StartMS:        *new(float64),
-		EndMS:          *new(*float64),
-		TookEffect:     *new(bool),
-		Evidence:       *new(string),
-		OpsOverlapping: *new(int),
-		Error:          *new(string),
-		Effects:        *new(harness_history.Effects),
-		Sites:          *new(map[string]int),
-		Event:          *new(string),
-		Served:         *new(harness.Served),
-		NoAnswer:       *new(harness.Sides),
-		NoAnswerReads:  *new(harness.Sides),
-		NoAnswerWrites: *new(harness.Sides),
-		WrongAnswer:    *new(harness.Sides),
-		WrongReads:     *new(harness.Sides),
-		WrongWrites:    *new(harness.Sides),
-		OthersWriteMS:  *new(*float64),
-		Recovery:       *new(harness.Recovery),
+		ID:                *new(int),
+		Lane:              *new(int),
+		Fault:             *new(string),
+		Detail:            *new(string),
+		State:             *new(string),
+		Nodes:             *new([]string),
+		Sides:             *new([][]string),
+		OneWay:            *new([][2]string),
+		StartMS:           *new(float64),
+		EndMS:             *new(*float64),
+		TookEffect:        *new(bool),
+		Evidence:          *new(string),
+		OpsOverlapping:    *new(int),
+		Error:             *new(string),
+		Effects:           *new(harness_history.Effects),
+		Sites:             *new(map[string]int),
+		Event:             *new(string),
+		SurvivingReplicas: *new([]string),
+		Served:            *new(harness.Served),
+		NoAnswer:          *new(harness.Sides),
+		NoAnswerReads:     *new(harness.Sides),
+		NoAnswerWrites:    *new(harness.Sides),
+		WrongAnswer:       *new(harness.Sides),
+		WrongReads:        *new(harness.Sides),
+		WrongWrites:       *new(harness.Sides),
+		OthersWriteMS:     *new(*float64),
+		Recovery:          *new(harness.Recovery),
 	}
 }
 
@@ -1015,6 +1091,8 @@ func _(v harness.Finding) {
 		Events:      *new([]harness.Event),
 		Log:         *new(string),
 		Crash:       *new(string),
+		FormerCrash: *new(string),
+		StayedDown:  *new(bool),
 		KnownBug:    *new(harness.BugReference),
 	}
 	var _ func(all []harness.Guarantee) harness.Guarantee = v.Breaks
@@ -1069,6 +1147,7 @@ func _(v harness.Injection) {
 		OneWay:            *new([][2]string),
 		Detail:            *new(string),
 		Effects:           *new(harness_history.Effects),
+		Prerequisites:     *new(harness_history.Prerequisites),
 		MayEnd:            *new(bool),
 		Damaged:           *new([]string),
 		Discards:          *new(bool),
@@ -1085,6 +1164,36 @@ func _(v harness.Installable) {
 
 var _ harness.Validity = harness.Invalid
 
+func _(v harness.Invariant) {
+	_ = harness.Invariant{
+		Name:     *new(string),
+		Text:     *new(string),
+		Evaluate: *new(func(context.Context, harness.Cluster) (*harness.InvariantFailure, error)),
+	}
+}
+func _(v harness.InvariantFailure) {
+	_ = harness.InvariantFailure{
+		Node:        *new(string),
+		Columns:     *new([]string),
+		Rows:        *new([][]string),
+		RowCount:    *new(int),
+		ExitCode:    *new(int),
+		Output:      *new(string),
+		OutputLines: *new(int),
+	}
+}
+func _(v harness.InvariantResult) {
+	_ = harness.InvariantResult{
+		Name:             *new(string),
+		Text:             *new(string),
+		Verdict:          *new(harness.Validity),
+		Reason:           *new(string),
+		Failure:          *new(*harness.InvariantFailure),
+		Waited:           *new(time.Duration),
+		FailedBeforeLoad: *new(bool),
+	}
+	var _ func() string = v.String
+}
 func _(v harness.Invoker) {
 }
 
@@ -1165,11 +1274,13 @@ var _ func(words []string, most int) string = harness.Listed
 
 func _(v harness.Load) {
 	_ = harness.Load{
-		Keys:      *new(int),
-		Nodes:     *new([]string),
-		Workers:   *new(int),
-		EveryNode: *new(bool),
-		Without:   *new([]string),
+		Keys:        *new(int),
+		Nodes:       *new([]string),
+		Workers:     *new(int),
+		EveryNode:   *new(bool),
+		Without:     *new([]string),
+		IsOver:      *new(func() bool),
+		Application: *new(*harness.ApplicationLoad),
 	}
 }
 
@@ -1246,7 +1357,9 @@ func _(v harness.Needs) {
 		Available:  *new(float64),
 		Recovery:   *new(time.Duration),
 		P99:        *new(time.Duration),
+		Survivals:  *new([]harness.Survival),
 	}
+	var _ func(info harness.RunInfo) error = v.CheckNames
 	var _ func() bool = v.Given
 	var _ func() ([]byte, error) = v.MarshalText
 	var _ func() string = v.String
@@ -1288,6 +1401,7 @@ func _(v harness.Node) {
 var _ harness.EventKind = harness.NodeApplied
 var _ harness.EventKind = harness.NodeCrashed
 var _ harness.EventKind = harness.NodeKilled
+var _ harness.EventKind = harness.NodeLags
 var _ harness.EventKind = harness.NodeLeads
 var _ harness.EventKind = harness.NodeLogged
 var _ harness.EventKind = harness.NodeRemoved
@@ -1352,6 +1466,7 @@ func _(v harness.OpCounts) {
 		Fail:            *new(int),
 		ConditionFailed: *new(int),
 		Aborted:         *new(int),
+		Abandoned:       *new(int),
 		Info:            *new(int),
 		Hung:            *new(int),
 	}
@@ -1373,7 +1488,9 @@ func _(v harness.OpResult) {
 		Revision: *new(int64),
 		Error:    *new(string),
 		Access:   *new(harness_history.Access),
+		Routed:   *new(bool),
 	}
+	var _ func() harness_history.Endpoint = v.Endpoint
 }
 
 var _ func(p harness_history.Pair) harness.OpResult = harness.OpResultOf
@@ -1541,6 +1658,7 @@ func _(v harness.Recommendation) {
 		OpTimeout:   *new(time.Duration),
 		Interval:    *new(time.Duration),
 		Duration:    *new(time.Duration),
+		Standard:    *new(bool),
 	}
 }
 
@@ -1553,6 +1671,7 @@ func _(v harness.Recorded) {
 		Events:  *new([]harness.Event),
 	}
 	var _ func(schedule [][]harness.Strike) bool = v.Foresee
+	var _ func() harness_history.History = v.WorkloadHistory
 }
 func _(v harness.Recoverer) {
 	var _ harness.Recoverer = *new(interface {
@@ -1574,6 +1693,20 @@ func _(v harness.RecoveryTest) {
 		End:      *new(time.Duration),
 		Attempts: *new([]harness.Attempts),
 	}
+}
+func _(v harness.RecoveryUnderLoad) {
+	_ = harness.RecoveryUnderLoad{
+		Timeout:   *new(time.Duration),
+		ShowsWork: *new(bool),
+		Relieved:  *new(time.Duration),
+		Resumed:   *new(time.Duration),
+	}
+}
+func _(v harness.RefusalCounter) {
+	var _ harness.RefusalCounter = *new(interface {
+		RefusedWrites(ctx context.Context) (int64, error)
+	})
+	var _ func(ctx context.Context) (int64, error) = v.RefusedWrites
 }
 func _(v harness.Refuser) {
 	var _ harness.Refuser = *new(interface {
@@ -1606,10 +1739,24 @@ func _(v harness.Regions) {
 
 var _ string = harness.Reordered
 var _ harness.Guarantee = harness.RepeatableRead
+var _ harness.EventKind = harness.ReplicasInSync
+var _ harness.EventKind = harness.ReplicasRepaired
 
 func _(v harness.Replicated) {
 	var _ harness.Replicated = *new(interface{ Convergence() harness.Checker })
 	var _ func() harness.Checker = v.Convergence
+}
+func _(v harness.Request) {
+	_ = harness.Request{
+		Name:   *new(string),
+		Writes: *new(bool),
+	}
+}
+func _(v harness.RequestClient) {
+	var _ harness.RequestClient = *new(interface {
+		Request(ctx context.Context, name string, value int64) error
+	})
+	var _ func(ctx context.Context, name string, value int64) error = v.Request
 }
 func _(v harness.ResourceLimiter) {
 	var _ harness.ResourceLimiter = *new(interface {
@@ -1704,6 +1851,8 @@ func _(v harness.Results) {
 		LongOutage:       *new(*harness.LongOutage),
 		JournalReplay:    *new(harness.JournalReplay),
 		Divergence:       *new(string),
+		Spread:           *new(*harness.FailureSpread),
+		Invariants:       *new([]harness.InvariantResult),
 		Recorded:         *new(*harness.Recorded),
 	}
 	var _ func(f harness.Finding) harness.Guarantee = v.BrokenPromise
@@ -1788,8 +1937,10 @@ func _(v harness.RunInfo) {
 		ExpectedFailover:     *new(time.Duration),
 		LeftOut:              *new(harness.Omissions),
 		FinalRepeats:         *new(int),
+		CaughtUp:             *new(time.Duration),
 		FinalAdaptive:        *new(bool),
 		FinalCutShort:        *new(bool),
+		FinalDrains:          *new(bool),
 		Recovery:             *new(*harness.RecoveryTest),
 		DamagedDown:          *new(time.Duration),
 		CatchingUp:           *new(bool),
@@ -1801,6 +1952,7 @@ func _(v harness.RunInfo) {
 		CanSimulate:          *new(bool),
 		TuningDocs:           *new(map[string]string),
 		ManualRecovery:       *new(string),
+		Routed:               *new(bool),
 		Retention:            *new(bool),
 		Upgrades:             *new([]harness.Upgrade),
 		StoppedAtViolation:   *new(bool),
@@ -1811,6 +1963,10 @@ func _(v harness.RunInfo) {
 		Overrides:            *new([]harness.Override),
 		Checkout:             *new(harness.Checkout),
 		Accesses:             *new(harness_history.Accesses),
+		Application:          *new(*harness.Application),
+		LongestRead:          *new(int),
+		UnderLoad:            *new(harness.RecoveryUnderLoad),
+		Invariants:           *new([]harness.InvariantResult),
 	}
 	var _ func() bool = v.FromGoTest
 	var _ func() time.Duration = v.LastLoadTime
@@ -1833,10 +1989,13 @@ var _ harness.Guarantee = harness.Serializable
 
 func _(v harness.Served) {
 	_ = harness.Served{
-		Reads:     *new(harness.Sides),
-		Writes:    *new(harness.Sides),
-		StoppedMS: *new(*float64),
-		UntilHeal: *new(bool),
+		Reads:      *new(harness.Sides),
+		Writes:     *new(harness.Sides),
+		SlowReads:  *new(harness.Sides),
+		SlowWrites: *new(harness.Sides),
+		StoppedMS:  *new(*float64),
+		UntilHeal:  *new(bool),
+		Outage:     *new(*harness.WriteOutage),
 	}
 }
 func _(v harness.Servers) {
@@ -1974,10 +2133,12 @@ func _(v harness.Status) {
 		Checked:     *new(int),
 		ToCheck:     *new(int),
 		Found:       *new(bool),
+		Warning:     *new(string),
 	}
 }
 
 var _ harness.Guarantee = harness.StaysUp
+var _ harness.EventKind = harness.StepOmitted
 
 func _(v harness.Stopper) {
 	var _ harness.Stopper = *new(interface {
@@ -1999,6 +2160,7 @@ func _(v harness.Strike) {
 		Fault:    *new(harness.Fault),
 		Seed:     *new(uint64),
 		Optional: *new(bool),
+		Paced:    *new(bool),
 	}
 }
 func _(v harness.Supervision) {
@@ -2008,6 +2170,13 @@ func _(v harness.Supervision) {
 		Shown:      *new([]string),
 		Env:        *new(map[string]string),
 	}
+}
+func _(v harness.Survival) {
+	_ = harness.Survival{
+		Request: *new(string),
+		Service: *new(string),
+	}
+	var _ func() string = v.String
 }
 func _(v harness.Target) {
 	var _ harness.Target = *new(interface {
@@ -2205,12 +2374,14 @@ func _(v harness.Workload) {
 		Name:           *new(string),
 		Doc:            *new(string),
 		Datatype:       *new(string),
+		WritesOnce:     *new(bool),
 		New:            *new(func(harness.Load) (calls harness.Generator, final harness.Generator)),
 		Invoke:         *new(harness.Invoker),
 		Accepts:        *new(func(harness.Client) error),
 		Kinds:          *new([]string),
 		Optional:       *new(map[string]string),
 		Contract:       *new(func(key string) []harness.Clause),
+		ContractFrom:   *new(func(key string, base int64) []harness.Clause),
 		Precreate:      *new(func(load harness.Load, operations int) []harness.Call),
 		Checker:        *new(harness.Checker),
 		MinClients:     *new(int),
@@ -2219,9 +2390,19 @@ func _(v harness.Workload) {
 	}
 	var _ func(clients int, nodes int) error = v.CheckClients
 	var _ func(g harness.Guarantee) bool = v.Checks
+	var _ func() bool = v.HasInterchangeableClients
 }
 
 var _ func(n int) bool = harness.WorthProving
+
+func _(v harness.WriteOutage) {
+	_ = harness.WriteOutage{
+		LengthMS:  *new(float64),
+		UntilHeal: *new(bool),
+	}
+}
+
+var _ harness.EventKind = harness.WritesDeferred
 var _ harness.Answer = harness.WrongAnswer
 var _ func(models []checkers.Model, name string) (checkers.Model, error) = checkers.ByName
 var _ func(models []checkers.Model, h harness_history.History) (m checkers.Model, why string, err error) = checkers.Guess
@@ -2508,6 +2689,7 @@ func _[S comparable](v checkers_linearizable.Datatype[S]) {
 var _ checkers_linearizable.Kind = checkers_linearizable.Delete
 var _ checkers_linearizable.Kind = checkers_linearizable.Dequeue
 var _ checkers_linearizable.Kind = checkers_linearizable.DequeueAny
+var _ string = checkers_linearizable.DirtyRead
 var _ string = checkers_linearizable.Duplicate
 var _ string = checkers_linearizable.DuplicateDelivery
 var _ func(v any) []any = checkers_linearizable.Elements
@@ -2605,7 +2787,10 @@ var _ string = checkers_lease.Renew
 var _ string = checkers_lease.StuckLock
 var _ string = checkers_logs.AbortedRead
 var _ string = checkers_logs.Append
+var _ string = checkers_logs.AppendAll
 var _ func() harness.Checker = checkers_logs.Checker
+var _ string = checkers_logs.Commit
+var _ string = checkers_logs.CommittedTwice
 var _ string = checkers_logs.Delete
 var _ func() checkers.Model = checkers_logs.Model
 var _ string = checkers_logs.OffsetConflict
@@ -2613,6 +2798,7 @@ var _ string = checkers_logs.OffsetWentBack
 var _ string = checkers_logs.PhantomRecord
 var _ string = checkers_logs.Poll
 var _ string = checkers_logs.RecordBeforeStart
+var _ string = checkers_logs.Send
 var _ string = checkers_logs.SkippedRecord
 var _ string = checkers_logs.Subscribe
 var _ string = checkers_logs.SubscriptionWentBack
@@ -2644,6 +2830,7 @@ func _(v harness_nights.Absence) {
 	}
 }
 func _(v harness_nights.Accepted) {
+	var _ func(r harness_nights.Run, o harness_nights.Observation) (key string, isAccepted bool) = v.KeyFor
 	var _ func(target string, id harness_nights.Identity) (key string, isAccepted bool) = v.KeyOf
 }
 
@@ -2723,6 +2910,10 @@ func _(v harness_nights.Failure) {
 		New:           *new(bool),
 		Accepted:      *new(string),
 		Regression:    *new(bool),
+		LastSeen:      *new(string),
+		FoundIn:       *new(string),
+		Symptoms:      *new(harness_nights.Names),
+		Needs:         *new(string),
 		With:          *new(harness_nights.Identity),
 		Under:         *new(harness_nights.Names),
 		Runs:          *new(int),
@@ -2774,6 +2965,16 @@ func _(v harness_nights.Fingerprint) {
 
 var _ func(res harness.Results, faults string) harness_nights.Fingerprint = harness_nights.FingerprintOf
 
+func _(v harness_nights.Fix) {
+	_ = harness_nights.Fix{
+		Target:   *new(string),
+		Identity: *new(harness_nights.Identity),
+		Faults:   *new(string),
+		LastSeen: *new(string),
+		Runs:     *new(int),
+		Seeds:    *new(int),
+	}
+}
 func _(v harness_nights.Group) {
 	_ = harness_nights.Group{
 		Target:    *new(string),
@@ -2793,6 +2994,8 @@ func _(v harness_nights.Group) {
 	}
 }
 func _(v harness_nights.Identity) {
+	var _ func(f harness.Finding) bool = v.Describes
+	var _ func() string = v.Detail
 	var _ func(target string) string = v.In
 	var _ func() string = v.Kind
 }
@@ -2842,6 +3045,7 @@ func _(v harness_nights.Night) {
 		Details:      *new([]string),
 		Inconclusive: *new([]harness_nights.Failure),
 		Doubtful:     *new([]harness_nights.Doubt),
+		Fixed:        *new([]harness_nights.Fix),
 		Absent:       *new([]harness_nights.Absence),
 		Unsimulated:  *new([]harness_nights.Run),
 		Threaded:     *new([]harness_nights.Run),
@@ -2863,6 +3067,8 @@ func _(v harness_nights.Observation) {
 		Cause:     *new(string),
 		What:      *new(string),
 		KnownBug:  *new(harness.BugReference),
+		SymptomOf: *new(harness_nights.Identity),
+		Formerly:  *new(harness_nights.Identity),
 	}
 }
 
@@ -2899,6 +3105,7 @@ func _(v harness_nights.Queue) {
 	var _ func(r harness_nights.Run) = v.End
 	var _ func(cell string, seed uint64) bool = v.IsRepeat
 	var _ func() (cell harness_nights.Cell, seed uint64, ok bool) = v.Next
+	var _ func() (left int) = v.RunsLeft
 }
 
 var _ func(path string) ([]harness_nights.Run, error) = harness_nights.Read
@@ -2954,10 +3161,15 @@ func _(v harness_nights.Run) {
 		LeftOut:       *new(string),
 		Unsimulated:   *new(string),
 		Threads:       *new(harness.ThreadLimit),
+		Format:        *new(string),
+		Unreported:    *new(bool),
+		ReportedBy:    *new(string),
+		ErrorKind:     *new(harness.ErrorKind),
 		Observed:      *new(*[]harness_nights.Observation),
 		Supplements:   *new(string),
 		Anomalies:     *new(harness_nights.Names),
 		Injected:      *new(harness_nights.Names),
+		Selected:      *new(harness_nights.Names),
 		After:         *new(time.Duration),
 		Unrelated:     *new(bool),
 		Undecided:     *new(bool),
@@ -3124,6 +3336,7 @@ func _(v nemesis.Line) {
 		Lane:     *new(int),
 		Seed:     *new(uint64),
 		Optional: *new(bool),
+		Paced:    *new(bool),
 	}
 }
 
@@ -3133,6 +3346,7 @@ var _ nemesis.Shape = nemesis.MajoritiesRing
 var _ string = nemesis.Majority
 var _ string = nemesis.Minority
 var _ nemesis.Shape = nemesis.Mixed
+var _ func(test harness.Test) nemesis.Standard = nemesis.NewStandard
 var _ func(fault harness.Fault, process string) harness.Fault = nemesis.OnProcess
 var _ string = nemesis.One
 var _ nemesis.Shape = nemesis.OneWay
@@ -3169,6 +3383,16 @@ var _ func(targets nemesis.Targets, left harness.Squeeze) harness.Fault = nemesi
 var _ float64 = nemesis.SqueezeCPUs
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stagger
 var _ func(targets nemesis.Targets, longest time.Duration, sites ...string) harness.Fault = nemesis.Stall
+
+func _(v nemesis.Standard) {
+	_ = nemesis.Standard{}
+	var _ func() time.Duration = v.ExpectedTime
+	var _ func() []harness.Fault = v.Faults
+	var _ func(rng *math_rand_v2.Rand, span time.Duration) []harness.Strike = v.Plan
+	var _ func() time.Duration = v.TimeLimit
+}
+
+var _ string = nemesis.StandardName
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Stop
 var _ func() []harness.Nemesis = nemesis.Swarm
 var _ string = nemesis.SwarmName
@@ -3185,8 +3409,20 @@ var _ func(targets nemesis.Targets) harness.Fault = nemesis.Upgrade
 var _ func(targets nemesis.Targets) harness.Fault = nemesis.Wipe
 var _ func(kinds []nemesis.Kind, roles harness.Roles) []nemesis.Kind = nemesis.WithRoles
 var _ func(w io.Writer, schedule [][]harness.Strike) error = nemesis.WriteSchedule
+
+func _(v harness_plans.Check) {
+	_ = harness_plans.Check{
+		Name:    *new(string),
+		Service: *new(string),
+		Text:    *new(string),
+	}
+}
+
 var _ func(name string) error = harness_plans.CheckRoleName
 
+func _(v harness_plans.Checks) {
+	var _ func() (any, error) = v.MarshalYAML
+}
 func _(v harness_plans.Command) {
 	var _ func() string = v.Name
 	var _ func() string = v.String
@@ -3269,7 +3505,10 @@ func _(v harness_plans.Plan) {
 		Omit:             *new([]string),
 		Connect:          *new([]string),
 		Members:          *new([]string),
+		WaitFor:          *new([]string),
+		ManualRecovery:   *new(string),
 		Data:             *new([]string),
+		Checks:           *new(harness_plans.Checks),
 		Workload:         *new(string),
 		Without:          *new([]string),
 		Nemesis:          *new(string),
@@ -3504,6 +3743,7 @@ func _(v harness_report.Compared) {
 	var _ func(in harness_report.Input) = v.AddPowerCut
 	var _ func(kind harness_report.Trial, in harness_report.Input) = v.AddTrial
 	var _ func(in harness_report.Input) = v.AddWrongClock
+	var _ func() bool = v.NeedsIdleAfterHeal
 	var _ func() bool = v.NeedsVendorTimeouts
 	var _ func(kind harness_report.Trial, reason string) = v.SkipTrial
 }
@@ -3550,6 +3790,7 @@ var _ func(res harness.Results) (harness_report.Input, error) = harness_report.G
 var _ func(n harness_nights.Night, dir string) harness_nights.Night = harness_report.GatherNight
 var _ func(w io.Writer, in harness_report.Input) error = harness_report.HTML
 var _ harness_report.Trial = harness_report.HungDisk
+var _ harness_report.Trial = harness_report.IdleAfterHeal
 
 func _(v harness_report.Input) {
 	_ = harness_report.Input{
@@ -3691,6 +3932,7 @@ func _(v targets_native_disk.Disk) {
 	var _ func() (int64, error) = v.Errors
 	var _ func(failing targets_native_disk.Failures) error = v.Fail
 	var _ func() (int64, error) = v.Forget
+	var _ func() (int64, error) = v.RefusedWrites
 	var _ func(mode targets_native_disk.Mode) (blocked int64, err error) = v.SetMode
 	var _ func() error = v.Sync
 }
@@ -3702,6 +3944,7 @@ func _(v targets_native_disk.Failures) {
 	}
 }
 
+var _ string = targets_native_disk.Filler
 var _ targets_native_disk.Mode = targets_native_disk.Hanging
 var _ targets_native_disk.Mode = targets_native_disk.Killable
 
@@ -3717,6 +3960,7 @@ var _ string = targets_native_disk.SharedReady
 var _ string = targets_native_disk.SharedService
 var _ string = targets_native_disk.SharedSocket
 var _ func(path string, start func()) = targets_native_disk.WithSync
+var _ func(paths []string, start func()) = targets_native_disk.WithSyncOf
 var _ targets_native_disk.Mode = targets_native_disk.Working
 var _ string = targets_containers_agent_server.Addresses
 
@@ -3801,6 +4045,7 @@ func _(v targets_containers_agent_server.File) {
 }
 
 var _ string = targets_containers_agent_server.FillDisk
+var _ string = targets_containers_agent_server.ForgetSharedWrites
 var _ string = targets_containers_agent_server.ForgetWrites
 var _ string = targets_containers_agent_server.FreeDisk
 var _ string = targets_containers_agent_server.IdleService
@@ -3839,11 +4084,13 @@ func _(v targets_containers_agent_server.Machine) {
 			Forget() (bytes int64, err error)
 			Sync() error
 		}),
+		SharedDisk: *new(string),
 	}
 }
 
 var _ string = targets_containers_agent_server.MakeProgram
 var _ int = targets_containers_agent_server.MaxMessage
+var _ string = targets_containers_agent_server.MemoryEventsService
 var _ string = targets_containers_agent_server.MountsService
 var _ string = targets_containers_agent_server.PauseProgram
 var _ string = targets_containers_agent_server.Probe
@@ -3864,6 +4111,7 @@ var _ string = targets_containers_agent_server.ProgramEnds
 var _ string = targets_containers_agent_server.ProgramLog
 var _ string = targets_containers_agent_server.ProgramState
 var _ string = targets_containers_agent_server.ReadFile
+var _ string = targets_containers_agent_server.RefusedWrites
 
 func _(v targets_containers_agent_server.Request) {
 	_ = targets_containers_agent_server.Request{
@@ -3946,6 +4194,7 @@ func _(v targets_containers_agent_server.Survey) {
 var _ string = targets_containers_agent_server.SurveyFiles
 var _ string = targets_containers_agent_server.SurveyService
 var _ string = targets_containers_agent_server.SyncDisk
+var _ string = targets_containers_agent_server.SyncSharedDisk
 var _ string = targets_containers_agent_server.TokenVariable
 
 func _(v targets_containers_agent_server.Traffic) {
@@ -3998,10 +4247,11 @@ var _ net_netip.Prefix = targets_native_hub.Network
 
 func _(v targets_native_hub.Node) {
 	_ = targets_native_hub.Node{
-		Name:      *new(string),
-		Address:   *new(net_netip.Addr),
-		Hostname:  *new(string),
-		RunsImage: *new(bool),
+		Name:         *new(string),
+		Address:      *new(net_netip.Addr),
+		Hostname:     *new(string),
+		RunsImage:    *new(bool),
+		SharedMemory: *new(int64),
 	}
 }
 
@@ -4057,6 +4307,7 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context) (map[string]string, error) = v.Features
 	var _ func(ctx context.Context, peers []net_netip.Addr) error = v.Fence
 	var _ func(ctx context.Context, folder string) error = v.FillDisk
+	var _ func(ctx context.Context) (bytes int64, err error) = v.ForgetSharedWrites
 	var _ func(ctx context.Context) (bytes int64, err error) = v.ForgetWrites
 	var _ func(ctx context.Context, folder string) error = v.FreeDisk
 	var _ func(ctx context.Context, name string, cores float64) error = v.LimitProgram
@@ -4069,6 +4320,7 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context, to io.Writer, name string, from int64) error = v.ProgramLogSummary
 	var _ func(ctx context.Context, name string) (targets_containers_agent_server.Running, error) = v.ProgramState
 	var _ func(ctx context.Context, f targets_containers_agent_server.File) (content []byte, err error) = v.ReadFile
+	var _ func(ctx context.Context) (count int64, err error) = v.RefusedWrites
 	var _ func(ctx context.Context, peers []string) (int, error) = v.ResetConnections
 	var _ func(ctx context.Context, name string) error = v.ResumeProgram
 	var _ func(ctx context.Context, mode targets_native_disk.Mode) (blocked int64, err error) = v.SetDiskMode
@@ -4078,6 +4330,7 @@ func _(v targets_containers_agent.Client) {
 	var _ func(ctx context.Context, name string) error = v.StartProgram
 	var _ = v.SurveyFiles
 	var _ func(ctx context.Context) error = v.SyncDisk
+	var _ func(ctx context.Context) error = v.SyncSharedDisk
 	var _ func(ctx context.Context, to net_netip.AddrPort) (net.Conn, error) = v.Tunnel
 	var _ func(ctx context.Context) (thread string, err error) = v.WaitsByClock
 }
@@ -4329,6 +4582,7 @@ func _(v targets_nodes.Access) {
 		User:     *new(string),
 		Password: *new(string),
 		Database: *new(string),
+		Prefix:   *new(string),
 	}
 }
 func _(v targets_nodes.AdminCommand) {
@@ -4343,6 +4597,7 @@ func _(v targets_nodes.AdminCommand) {
 func _(v targets_nodes.Cluster) {
 	_ = targets_nodes.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
+	var _ func(ctx context.Context) error = v.AwaitReady
 	var _ func() bool = v.AwaitsReplicas
 	var _ func(s harness.Shaping) error = v.CanShape
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
@@ -4350,6 +4605,7 @@ func _(v targets_nodes.Cluster) {
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
 	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
+	var _ func(ctx context.Context) (descriptions []string) = v.FailedServices
 	var _ func() string = v.ID
 	var _ func(ctx context.Context, node string) (string, error) = v.LogSummary
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
@@ -4362,8 +4618,12 @@ func _(v targets_nodes.Cluster) {
 	var _ func() []harness.Node = v.Nodes
 	var _ func() []int = v.Ports
 	var _ func(ctx context.Context) (map[harness.Link]bool, error) = v.Probe
+	var _ = v.Project
 	var _ func(ctx context.Context) error = v.Recovered
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
+	var _ func(text string) = v.ReportOmitted
+	var _ func(text string, differedFor time.Duration) = v.ReportRepair
+	var _ func(name string) (all []*targets_nodes.Node) = v.Service
 	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
 	var _ func(ctx context.Context) error = v.Stop
 	var _ func(ctx context.Context, readAgain func(context.Context)) = v.SurveyAfterFaults
@@ -4519,6 +4779,7 @@ func _(v targets_nodes.Node) {
 	var _ func(command string) bool = v.Discards
 	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
+	var _ func(ctx context.Context, command ...string) (output string, code int, err error) = v.Exec
 	var _ func(port int) bool = v.ExpectsTLS
 	var _ func(ctx context.Context, err error) error = v.Explain
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
@@ -4536,6 +4797,7 @@ func _(v targets_nodes.Node) {
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
+	var _ func(text string) = v.Note
 	var _ = v.Observe
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
@@ -4543,6 +4805,7 @@ func _(v targets_nodes.Node) {
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
 	var _ func(name string) (harness.Node, error) = v.Process
 	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
+	var _ func(ctx context.Context) (int64, error) = v.RefusedWrites
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.RepairDisk
 	var _ func(ctx context.Context) error = v.Restart
@@ -4630,44 +4893,49 @@ var _ func(name string, service string, args ...string) targets_nodes.Process = 
 
 func _(v targets_nodes.Spec) {
 	_ = targets_nodes.Spec{
-		Image:           *new(string),
-		Build:           *new(string),
-		Dockerfile:      *new(string),
-		Processes:       *new(func(m targets_nodes.Member) []targets_nodes.Process),
-		Ports:           *new([]int),
-		Data:            *new(string),
-		CannotWipe:      *new(string),
-		Nodes:           *new(int),
-		MinNodes:        *new(int),
-		Memory:          *new(int64),
-		Volumes:         *new([]string),
-		DataPlaceholder: *new(string),
-		Routed:          *new(int),
-		PortTimeout:     *new(time.Duration),
-		TLS:             *new(*crypto_tls.Config),
-		LeaderOptional:  *new(bool),
-		Shown:           *new([]string),
-		CheckOption:     *new(func(name string, value string) error),
-		Options:         *new(harness.Options),
-		SelectedVersion: *new(string),
-		Redact:          *new(func(string) string),
-		Form:            *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Admit:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		GaveUpJoining:   *new(func(log string) bool),
-		Ready:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		Leader:          *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
-		Leaders:         *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
-		Current:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Dial:            *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
-		Version:         *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
-		Clock:           *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
-		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
-		Harmless:        *new([]string),
-		Admin:           *new([]targets_nodes.AdminCommand),
-		UpgradeTo:       *new(string),
-		UpgradeImage:    *new(string),
+		Image:            *new(string),
+		Build:            *new(string),
+		Dockerfile:       *new(string),
+		Processes:        *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:            *new([]int),
+		Data:             *new(string),
+		CannotWipe:       *new(string),
+		Nodes:            *new(int),
+		MinNodes:         *new(int),
+		Memory:           *new(int64),
+		Volumes:          *new([]string),
+		DataPlaceholder:  *new(string),
+		Routed:           *new(int),
+		PortTimeout:      *new(time.Duration),
+		TLS:              *new(*crypto_tls.Config),
+		LeaderOptional:   *new(bool),
+		Shown:            *new([]string),
+		CheckOption:      *new(func(name string, value string) error),
+		Options:          *new(harness.Options),
+		SelectedVersion:  *new(string),
+		Redact:           *new(func(string) string),
+		Form:             *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Admit:            *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		GaveUpJoining:    *new(func(log string) bool),
+		Ready:            *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		ExplainUnready:   *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:           *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Leaders:          *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Current:          *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		CurrentTimeout:   *new(time.Duration),
+		CurrentUnderLoad: *new(bool),
+		InSync:           *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Rejoined:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:             *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:          *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:            *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:           *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:              *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:           *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Harmless:         *new([]string),
+		Admin:            *new([]targets_nodes.AdminCommand),
+		UpgradeTo:        *new(string),
+		UpgradeImage:     *new(string),
 	}
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
@@ -4765,6 +5033,7 @@ var _ string = targets_containers.CleanService
 func _(v targets_containers.Cluster) {
 	_ = targets_containers.Cluster{}
 	var _ func(ctx context.Context, links []harness.Link) error = v.Admit
+	var _ func(ctx context.Context) error = v.AwaitReady
 	var _ func() bool = v.AwaitsReplicas
 	var _ func(s harness.Shaping) error = v.CanShape
 	var _ func(ctx context.Context) (map[string]harness.Traffic, error) = v.ClientTraffic
@@ -4772,6 +5041,7 @@ func _(v targets_containers.Cluster) {
 	var _ func(ctx context.Context, nodes []string) error = v.CutClients
 	var _ func(ctx context.Context, nodes []string) error = v.CutResponses
 	var _ func(ctx context.Context, _ string, address string) (net.Conn, error) = v.DialContext
+	var _ func(ctx context.Context) (descriptions []string) = v.FailedServices
 	var _ func() string = v.ID
 	var _ func(ctx context.Context, node string) (string, error) = v.LogSummary
 	var _ func(ctx context.Context, node string) (io.ReadCloser, error) = v.Logs
@@ -4784,8 +5054,12 @@ func _(v targets_containers.Cluster) {
 	var _ func() []harness.Node = v.Nodes
 	var _ func() []int = v.Ports
 	var _ func(ctx context.Context) (map[harness.Link]bool, error) = v.Probe
+	var _ = v.Project
 	var _ func(ctx context.Context) error = v.Recovered
 	var _ func(ctx context.Context, links []harness.Link) error = v.Refuse
+	var _ func(text string) = v.ReportOmitted
+	var _ func(text string, differedFor time.Duration) = v.ReportRepair
+	var _ func(name string) (all []*targets_nodes.Node) = v.Service
 	var _ func(ctx context.Context, links []harness.Link, s harness.Shaping) error = v.Shape
 	var _ func(ctx context.Context) error = v.Stop
 	var _ func(ctx context.Context, readAgain func(context.Context)) = v.SurveyAfterFaults
@@ -4871,6 +5145,7 @@ func _(v targets_containers.Node) {
 	var _ func(command string) bool = v.Discards
 	var _ func(ctx context.Context) (int64, error) = v.DiskErrors
 	var _ func(ctx context.Context) (int64, error) = v.DiskSpace
+	var _ func(ctx context.Context, command ...string) (output string, code int, err error) = v.Exec
 	var _ func(port int) bool = v.ExpectsTLS
 	var _ func(ctx context.Context, err error) error = v.Explain
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.FailDisk
@@ -4888,6 +5163,7 @@ func _(v targets_containers.Node) {
 	var _ func() targets_nodes.Member = v.Member
 	var _ func() string = v.Name
 	var _ func() (version string, upgraded bool) = v.NextVersion
+	var _ func(text string) = v.Note
 	var _ = v.Observe
 	var _ func(ctx context.Context) error = v.Pause
 	var _ func(port int) targets_nodes.Dialer = v.Port
@@ -4895,6 +5171,7 @@ func _(v targets_containers.Node) {
 	var _ func(ctx context.Context) (harness.Pressure, error) = v.Pressure
 	var _ func(name string) (harness.Node, error) = v.Process
 	var _ func(ctx context.Context) (harness.ProcessState, error) = v.ProcessState
+	var _ func(ctx context.Context) (int64, error) = v.RefusedWrites
 	var _ func(ctx context.Context) error = v.Release
 	var _ func(ctx context.Context, op harness.DiskOperation) error = v.RepairDisk
 	var _ func(ctx context.Context) error = v.Restart
@@ -4960,44 +5237,49 @@ var _ func() map[string]targets_local.Service = targets_containers.Services
 
 func _(v targets_containers.Spec) {
 	_ = targets_containers.Spec{
-		Image:           *new(string),
-		Build:           *new(string),
-		Dockerfile:      *new(string),
-		Processes:       *new(func(m targets_nodes.Member) []targets_nodes.Process),
-		Ports:           *new([]int),
-		Data:            *new(string),
-		CannotWipe:      *new(string),
-		Nodes:           *new(int),
-		MinNodes:        *new(int),
-		Memory:          *new(int64),
-		Volumes:         *new([]string),
-		DataPlaceholder: *new(string),
-		Routed:          *new(int),
-		PortTimeout:     *new(time.Duration),
-		TLS:             *new(*crypto_tls.Config),
-		LeaderOptional:  *new(bool),
-		Shown:           *new([]string),
-		CheckOption:     *new(func(name string, value string) error),
-		Options:         *new(harness.Options),
-		SelectedVersion: *new(string),
-		Redact:          *new(func(string) string),
-		Form:            *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Admit:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		GaveUpJoining:   *new(func(log string) bool),
-		Ready:           *new(func(ctx context.Context, n *targets_nodes.Node) error),
-		Leader:          *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
-		Leaders:         *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
-		Current:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
-		Dial:            *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
-		Version:         *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
-		Clock:           *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
-		Remove:          *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Add:             *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
-		Listed:          *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
-		Harmless:        *new([]string),
-		Admin:           *new([]targets_nodes.AdminCommand),
-		UpgradeTo:       *new(string),
-		UpgradeImage:    *new(string),
+		Image:            *new(string),
+		Build:            *new(string),
+		Dockerfile:       *new(string),
+		Processes:        *new(func(m targets_nodes.Member) []targets_nodes.Process),
+		Ports:            *new([]int),
+		Data:             *new(string),
+		CannotWipe:       *new(string),
+		Nodes:            *new(int),
+		MinNodes:         *new(int),
+		Memory:           *new(int64),
+		Volumes:          *new([]string),
+		DataPlaceholder:  *new(string),
+		Routed:           *new(int),
+		PortTimeout:      *new(time.Duration),
+		TLS:              *new(*crypto_tls.Config),
+		LeaderOptional:   *new(bool),
+		Shown:            *new([]string),
+		CheckOption:      *new(func(name string, value string) error),
+		Options:          *new(harness.Options),
+		SelectedVersion:  *new(string),
+		Redact:           *new(func(string) string),
+		Form:             *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Admit:            *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		GaveUpJoining:    *new(func(log string) bool),
+		Ready:            *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		ExplainUnready:   *new(func(ctx context.Context, n *targets_nodes.Node) error),
+		Leader:           *new(func(ctx context.Context, n *targets_nodes.Node) (string, error)),
+		Leaders:          *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Current:          *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		CurrentTimeout:   *new(time.Duration),
+		CurrentUnderLoad: *new(bool),
+		InSync:           *new(func(ctx context.Context, n *targets_nodes.Node) ([]string, error)),
+		Rejoined:         *new(func(ctx context.Context, c *targets_nodes.Cluster) error),
+		Dial:             *new(func(ctx context.Context, n *targets_nodes.Node) (harness.Client, error)),
+		Version:          *new(func(ctx context.Context, n *targets_nodes.Node) (name string, version string, err error)),
+		Clock:            *new(func(ctx context.Context, n *targets_nodes.Node) (time.Time, error)),
+		Remove:           *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Add:              *new(func(ctx context.Context, c *targets_nodes.Cluster, node string) error),
+		Listed:           *new(func(ctx context.Context, c *targets_nodes.Cluster) ([]string, error)),
+		Harmless:         *new([]string),
+		Admin:            *new([]targets_nodes.AdminCommand),
+		UpgradeTo:        *new(string),
+		UpgradeImage:     *new(string),
 	}
 	var _ func() []string = v.AdminCommands
 	var _ func(runtime string) harness.Prototype = v.Prototype
@@ -5031,6 +5313,10 @@ func _(v targets_containers.Target) {
 	var _ func(options harness.Options) (harness.Target, error) = v.WithOptions
 	var _ func(version string) (harness.Target, error) = v.WithUpgrade
 }
+
+var _ func() targets_nodes.Protocol = targets_cassandra.Protocol
+var _ func() []harness.Target = targets_cassandra.Targets
+
 func _(v targets_etcd.Client) {
 	_ = targets_etcd.Client{}
 	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
@@ -5056,6 +5342,21 @@ func _(v targets_etcd.Client) {
 var _ func(m targets_nodes.Member) targets_nodes.Process = targets_etcd.Process
 var _ func() targets_nodes.Protocol = targets_etcd.Protocol
 var _ func() []harness.Target = targets_etcd.Targets
+
+func _(v targets_kafka.Client) {
+	_ = targets_kafka.Client{}
+	var _ func(ctx context.Context, keys []string, values []int64) (offsets []int64, err error) = v.AppendAll
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, next int64) error = v.Commit
+	var _ func(ctx context.Context, keys []string) error = v.JoinGroup
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, limit int) (key string, records [][2]int64, err error) = v.PollGroup
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+}
+
+var _ func() targets_nodes.Protocol = targets_kafka.Protocol
+var _ func() []harness.Target = targets_kafka.Targets
 
 func _(v targets_sqlclient.Client) {
 	_ = targets_sqlclient.Client{
@@ -5097,6 +5398,26 @@ func _(v targets_sqlclient.Dialect) {
 
 var _ func() targets_nodes.Protocol = targets_mariadb.Protocol
 var _ func() []harness.Target = targets_mariadb.Targets
+
+func _(v targets_mongodb.Client) {
+	_ = targets_mongodb.Client{}
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.AddMember
+	var _ func(ctx context.Context, key string, element int64) (revision int64, err error) = v.Append
+	var _ func(ctx context.Context) (balances [][2]int64, err error) = v.Balances
+	var _ func() error = v.Close
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
+	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.List
+	var _ func(ctx context.Context, key string) (elements []int64, revision int64, err error) = v.Members
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, steps []any) ([]any, error) = v.Transact
+	var _ func(ctx context.Context, from int64, to int64, amount int64) error = v.Transfer
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
+}
+
+var _ func() targets_nodes.Protocol = targets_mongodb.Protocol
+var _ func() []harness.Target = targets_mongodb.Targets
 
 func _(v targets_nats.Client) {
 	_ = targets_nats.Client{}
@@ -5320,6 +5641,7 @@ func _(v targets_virtual.Node) {
 	var _ func() string = v.Name
 	var _ func(context.Context) error = v.Pause
 	var _ func(context.Context) (harness.ProcessState, error) = v.ProcessState
+	var _ func(context.Context) (int64, error) = v.RefusedWrites
 	var _ func(context.Context) error = v.Restart
 	var _ func(context.Context) error = v.Resume
 	var _ func(context.Context) error = v.ReviveDisk
@@ -5481,6 +5803,7 @@ func _(v workloads.BroadcastClient) {
 }
 
 var _ func(name string) (harness.Workload, error) = workloads.ByName
+var _ func() harness.Workload = workloads.ConsumerGroup
 var _ func() harness.Workload = workloads.Counter
 
 func _(v workloads.CounterClient) {
@@ -5490,6 +5813,16 @@ func _(v workloads.CounterClient) {
 	})
 	var _ func(ctx context.Context, key string) (value int64, revision int64, err error) = v.Counter
 	var _ func(ctx context.Context, key string, delta int64) (revision int64, err error) = v.Increment
+}
+func _(v workloads.DeleteClient) {
+	var _ workloads.DeleteClient = *new(interface {
+		Delete(ctx context.Context, key string) (revision int64, err error)
+		workloads.RegisterClient
+	})
+	var _ func(ctx context.Context, key string, old int64, new int64) (revision int64, err error) = v.CompareAndSet
+	var _ func(ctx context.Context, key string) (revision int64, err error) = v.Delete
+	var _ func(ctx context.Context, key string) (value int64, found bool, revision int64, err error) = v.Read
+	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 
 var _ func() harness.Workload = workloads.FencedLock
@@ -5513,6 +5846,18 @@ func _(v workloads.GSetClient) {
 	})
 	var _ func(ctx context.Context) ([]int64, error) = v.Elements
 	var _ func(ctx context.Context, element int64) error = v.Insert
+}
+func _(v workloads.GroupClient) {
+	var _ workloads.GroupClient = *new(interface {
+		AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error)
+		Commit(ctx context.Context, key string, next int64) error
+		JoinGroup(ctx context.Context, keys []string) error
+		PollGroup(ctx context.Context, limit int) (key string, records [][2]int64, err error)
+	})
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func(ctx context.Context, key string, next int64) error = v.Commit
+	var _ func(ctx context.Context, keys []string) error = v.JoinGroup
+	var _ func(ctx context.Context, limit int) (key string, records [][2]int64, err error) = v.PollGroup
 }
 func _(v workloads.IDClient) {
 	var _ workloads.IDClient = *new(interface {
@@ -5566,7 +5911,18 @@ func _(v workloads.LogClient) {
 	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
 	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
 }
+func _(v workloads.LogTransactionClient) {
+	var _ workloads.LogTransactionClient = *new(interface {
+		AppendAll(ctx context.Context, keys []string, values []int64) (offsets []int64, err error)
+		workloads.LogClient
+	})
+	var _ func(ctx context.Context, keys []string, values []int64) (offsets []int64, err error) = v.AppendAll
+	var _ func(ctx context.Context, key string, value int64) (offset int64, err error) = v.AppendRecord
+	var _ func(ctx context.Context, limit int) ([][2]int64, error) = v.Poll
+	var _ func(ctx context.Context, key string, from int64) (start int64, err error) = v.Subscribe
+}
 
+var _ func() harness.Workload = workloads.LogTransactions
 var _ func() harness.Workload = workloads.LongFork
 var _ func() harness.Workload = workloads.MemberSet
 
@@ -5614,6 +5970,7 @@ func _(v workloads.RegisterClient) {
 	var _ func(ctx context.Context, key string, value int64) (revision int64, err error) = v.Write
 }
 
+var _ func() harness.Workload = workloads.RegisterDeletes
 var _ func() harness.Workload = workloads.RegisterOnce
 var _ func() harness.Workload = workloads.RenewedLease
 
@@ -5627,6 +5984,7 @@ func _(v workloads.RenewingClient) {
 	var _ func(ctx context.Context, key string, length time.Duration) error = v.RenewLease
 }
 
+var _ func() harness.Workload = workloads.Requests
 var _ func() harness.Workload = workloads.Set
 
 func _(v workloads.SetClient) {
