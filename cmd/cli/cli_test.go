@@ -149,7 +149,7 @@ func TestScripts(t *testing.T) {
 func condition(name string) (bool, error) {
 	switch name {
 	case "system":
-		return testtier.IsSystem(), nil
+		return testtier.IsSystem() || testtier.Scripts.IsSelected(), nil
 	case "quick":
 		return testtier.Quick(true, false), nil
 	}

@@ -15,6 +15,7 @@ import (
 // Start returns the context of a browser that ends with the test. It skips the test outside the system tier.
 func Start(t *testing.T) context.Context {
 	t.Helper()
+	testtier.Browser.Add(t)
 	testtier.System(t)
 	path := ""
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "headless-shell"} {

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// selectionVariable has the directories whose system tests run, relative to the module and separated by spaces. If it is empty, all run.
+// selectionVariable has the directories whose system tests run, relative to the module, and the names of groups. They are separated by
+// spaces. If it is empty, all tests run.
 const selectionVariable = "CAPSIZE_TEST_PACKAGES"
 
 // ownDir is the directory of the package under test. It is read before a test can change the working directory.
@@ -35,24 +36,52 @@ func isSelected(dir string) bool {
 	return slices.ContainsFunc(selected, func(name string) bool { return filepath.Join(root, name) == dir })
 }
 
-// datastoreTests has the names of the running tests that [Datastore] has admitted.
-var datastoreTests sync.Map
+// Group names system tests that can be selected without the other tests in their directories.
+type Group string
+
+const (
+	// Manual has the tests that run the commands of the manual or the README.
+	Manual Group = "manual"
+	// Browser has the tests that open a page in the browser.
+	Browser Group = "browser"
+	// Scripts has the scripts of package cli, which compare the output of commands with the expected text.
+	Scripts Group = "scripts"
+)
+
+// IsSelected reports whether the system tier is running, and includes the group.
+func (g Group) IsSelected() bool {
+	return isSystemRequested() && isSelected(filepath.Join(ModuleRoot(), string(g)))
+}
+
+// Add puts a test and its subtests into the group, so that [System] also lets them run if only the group is selected. It skips nothing.
+func (g Group) Add(t testing.TB) {
+	if g.IsSelected() {
+		admit(t)
+	}
+}
+
+// admitted has the names of the running tests that are selected through a datastore or a group.
+var admitted sync.Map
+
+func admit(t testing.TB) {
+	admitted.Store(t.Name(), true)
+	t.Cleanup(func() { admitted.Delete(t.Name()) })
+}
 
 // Datastore is [System] for a shared test that runs the real servers of a datastore. The test is selected with the datastore's
 // directory below targets, instead of with its own. That also holds for later calls of System by the test and its subtests.
 func Datastore(t testing.TB, name string) testing.TB {
 	t.Helper()
 	skipUnlessSystem(t, filepath.Join(ModuleRoot(), "targets", name))
-	datastoreTests.Store(t.Name(), true)
-	t.Cleanup(func() { datastoreTests.Delete(t.Name()) })
+	admit(t)
 	return Prerequisite(t)
 }
 
-// isDatastoreTest reports whether [Datastore] has admitted a test or one of its parents.
-func isDatastoreTest(t testing.TB) bool {
+// isAdmitted reports whether a test or one of its parents has been admitted.
+func isAdmitted(t testing.TB) bool {
 	names := strings.Split(t.Name(), "/")
 	for i := range names {
-		if _, found := datastoreTests.Load(strings.Join(names[:i+1], "/")); found {
+		if _, found := admitted.Load(strings.Join(names[:i+1], "/")); found {
 			return true
 		}
 	}

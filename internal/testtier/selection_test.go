@@ -55,3 +55,37 @@ func TestASubtestBelongsToTheDatastoreOfItsParent(t *testing.T) {
 		}
 	})
 }
+
+func TestAGroupAddsToTheSelection(t *testing.T) {
+	defer setShort(t, testing.Short())
+	setShort(t, false)
+	tests := [...]func(testing.TB){
+		func(t testing.TB) { System(t) },
+		func(t testing.TB) { Datastore(t, "redis") },
+		func(testing.TB) {},
+	}
+	for _, c := range []struct {
+		name, system, selection string
+		want                    [len(tests)]string
+	}{
+		{"the group", "1", "checkers manual", [...]string{"ran", "skipped", "ran"}},
+		{"another group", "1", "browser", [...]string{"skipped", "skipped", "ran"}},
+		{"this package", "1", "internal/testtier", [...]string{"ran", "skipped", "ran"}},
+		{"the datastore", "1", "targets/redis", [...]string{"skipped", "ran", "ran"}},
+		{"default tier", "", "manual", [...]string{"skipped", "skipped", "ran"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv(systemVariable, c.system)
+			t.Setenv(nightlyVariable, "")
+			t.Setenv(selectionVariable, c.selection)
+			Manual.Add(t)
+			for i, test := range tests {
+				t.Run("", func(t *testing.T) {
+					if got := outcome(t, test); got != c.want[i] {
+						t.Errorf("test %d %s, want %s", i, got, c.want[i])
+					}
+				})
+			}
+		})
+	}
+}

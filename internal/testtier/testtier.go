@@ -8,7 +8,8 @@
 // The tier depends only on the command, never on what is installed. From the system tier on, a missing prerequisite is a failure.
 //
 // CAPSIZE_TEST_PACKAGES="checkers targets/etcd" limits the system tier to some directories, and the others run the default tier and their
-// [Slow] tests. A shared test of a datastore counts as a test in the datastore's directory; see [Datastore].
+// [Slow] tests. A shared test of a datastore counts as a test in the datastore's directory; see [Datastore]. The list may also
+// name a [Group].
 //
 // A child process of package virtualtime does not inherit the variables, so a test that has one must ask for its tier only in the parent.
 // [Slow] and [QuickSample] work in both.
@@ -46,7 +47,7 @@ func isSet(variable string) bool { return os.Getenv(variable) == "1" && !testing
 //	nativetest.Need(testtier.System(t), "redis-server")
 func System(t testing.TB) testing.TB {
 	t.Helper()
-	if !isDatastoreTest(t) {
+	if !isAdmitted(t) {
 		skipUnlessSystem(t, ownDir)
 	}
 	return Prerequisite(t)

@@ -56,6 +56,7 @@ func blocks(t *testing.T, page, language string) []string {
 }
 
 func TestTheGuideLeadsFromNoPlanToAFixedBug(t *testing.T) {
+	testtier.Manual.Add(t)
 	shown := strings.Split("\n"+strings.Join(blocks(t, guide, "console"), ""), "\n$ ")[1:]
 	if len(shown) != len(guideSteps) {
 		t.Fatalf("the guide has %d commands, but this test knows %d", len(shown), len(guideSteps))

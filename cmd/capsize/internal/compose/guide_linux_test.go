@@ -7,11 +7,13 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 const root = "../../../.."
 
 func TestTheGuideLeadsFromALostWriteToAFixedFile(t *testing.T) {
+	testtier.Manual.Add(t)
 	w := newWorkspace(t, root+"/targets/program/examples/compose", "redis")
 	t.Parallel()
 

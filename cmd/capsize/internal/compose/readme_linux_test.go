@@ -32,6 +32,7 @@ var readmeSteps = []readmeStep{
 }
 
 func TestTheCommandsOfTheREADME(t *testing.T) {
+	testtier.Manual.Add(t)
 	readme := capsizetest.ReadFile(t, root+"/README.md")
 	examples := regexp.MustCompile(`\$ cd (\S+)`).FindStringSubmatch(readme)[1]
 	commands := regexp.MustCompile(`(?m)^    (?:\$ )?(capsize [^#\n]*)`).FindAllStringSubmatch(readme, -1)

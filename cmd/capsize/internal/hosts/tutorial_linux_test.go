@@ -44,6 +44,7 @@ func newClone(t *testing.T) string {
 }
 
 func TestTutorial(t *testing.T) {
+	testtier.Manual.Add(t)
 	nativetest.Need(testtier.System(t), "bash", "go", "sed")
 	followTutorial(t, "")
 }

@@ -25,6 +25,7 @@ func newJournal(t *testing.T) project {
 const briefly = "export CAPSIZE_TIME_LIMIT=5s CAPSIZE_INTERVAL=1s CAPSIZE_RATE=100 CAPSIZE_SEED=1 CAPSIZE_FAILOVER=10ms; "
 
 func TestOperationsFindPlantedBugs(t *testing.T) {
+	testtier.Manual.Add(t)
 	t.Parallel()
 	p := newJournal(t)
 	interrupt := briefly + example(t, "fault-reference.md", "-in-place")

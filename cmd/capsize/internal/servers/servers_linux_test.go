@@ -20,6 +20,7 @@ const brief = "export CAPSIZE_TIME_LIMIT=6s CAPSIZE_FAULT_DURATION=1s CAPSIZE_RA
 	"CAPSIZE_FAILOVER=10ms; "
 
 func TestExamplesOfServers(t *testing.T) {
+	testtier.Manual.Add(t)
 	for _, c := range []struct {
 		program, page, text string
 		exit                int
@@ -44,6 +45,7 @@ func TestExamplesOfServers(t *testing.T) {
 }
 
 func TestContract(t *testing.T) {
+	testtier.Manual.Add(t)
 	t.Parallel()
 	p, line := newProject(t, "/usr/bin/python3"), example(t, "clients.md", "capsize contract")
 	p.typed(line, 0, "✓ A request to a paused server")
@@ -134,6 +136,7 @@ var seeds = flag.Int("seeds", 1, "number of seeds for each setting in TestUnplug
 
 // TestUnplug cuts the power of three servers, each in a safe and an unsafe setting, with one seed or -seeds.
 func TestUnplug(t *testing.T) {
+	testtier.Manual.Add(t)
 	const load = "capsize run --workload register-once --rate 800 --time-limit 9s --op-timeout 3s --failover 10ms --schedule cut.yaml "
 	etcd := strings.TrimPrefix(example(t, "programs.md", "--speaks etcd"), "capsize run ")
 	const redis, postgres = "--speaks redis -- redis-server --protected-mode no --appendonly yes --appendfsync ",
@@ -159,6 +162,7 @@ func TestUnplug(t *testing.T) {
 
 // TestComparisonForAUse: this Redis has no failover, so it loses nothing in a cut of the network. But it never syncs.
 func TestComparisonForAUse(t *testing.T) {
+	testtier.Manual.Add(t)
 	t.Parallel()
 	nativetest.NeedUnplug(testtier.System(t))
 	line := strings.NewReplacer("capsize run", "capsize compare --for sessions --runs 1 --fault-duration 1s --failover 10ms --full",
