@@ -5,7 +5,8 @@
 // # Files
 //
 //   - clean.go: sanitizing, measuring and wrapping of untrusted text
-//   - sentence.go: sentences, names and labelled facts
+//   - sentence.go: sentences and names
+//   - section.go: the parts of reports that are only labelled rows
 //   - format.go, value.go, list.go: formatting of numbers, times, values and operations
 //   - commands.go: commands and commits as a report shows them
 //   - outcome.go: the glyph, word and exit code of each verdict

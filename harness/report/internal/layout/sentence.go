@@ -1,19 +1,12 @@
 package layout
 
 import (
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/capsize-dev/capsize/harness"
 )
-
-// Fact is a labelled sentence.
-type Fact struct {
-	Label string
-	Text  string
-}
 
 // Sentence cleans a text. It removes the full stop at the end if the text is a single sentence.
 func Sentence(s string) string {
@@ -24,7 +17,7 @@ func Sentence(s string) string {
 	return s
 }
 
-// MaxNameLength is how many characters of the last line of a log a note shows.
+// MaxNameLength is how many characters a report shows of a name with options, of a setting, or of a log line in a note.
 const MaxNameLength = 300
 
 // LowerFirst undoes [UpperFirst], for a sentence that continues another.
@@ -43,11 +36,6 @@ func UpperFirst(s string) string {
 	}
 	first, size := utf8.DecodeRuneInString(s)
 	return string(unicode.ToUpper(first)) + s[size:]
-}
-
-// NonEmptyFacts removes the facts without a text from a list.
-func NonEmptyFacts(list []Fact) []Fact {
-	return slices.DeleteFunc(list, func(f Fact) bool { return f.Text == "" })
 }
 
 // TargetName returns a target's name as reports show it. A name with options may be longer, because two of them often differ only at the end.

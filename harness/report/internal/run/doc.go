@@ -6,7 +6,8 @@
 //   - text.go, html.go, ci.go: the terminal, the page, and Markdown and JUnit for CI services
 //   - explain.go: the output of `capsize explain`, which shows every finding with its counterexample
 //   - headline.go, counterexample.go: the one-sentence description of a finding, and the guarantee that it violates
-//   - facts.go, rows.go: labelled sentences and table rows
+//   - sections.go: the list of the labelled rows of the full text and the page; a new row goes here
+//   - facts.go, rows.go: the sentences of those rows, and the rows of the page's tables
 //   - next.go, errors.go, held.go: advice on what to do after each verdict
 //   - stories.go, pagedata.go: the remaining timelines and the nearby operations, which the page's script displays on demand
 //   - logs.go, faultlogs.go: the nodes' log lines around an anomaly or a fault

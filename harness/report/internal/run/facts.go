@@ -45,47 +45,6 @@ func title(in figure.Input) string {
 	return strings.Join(parts, " · ")
 }
 
-// facts returns what is known of a run beyond its headline: the proof, what was checked, how the system behaved, and how
-// thorough the run was.
-func facts(in figure.Input) []layout.Fact {
-	r := in.Results
-	list := errorDetails(errorOf(r), layout.Program(), nil)
-	if len(r.Findings) > 0 {
-		f := r.Findings[0]
-		list = append(list,
-			layout.Fact{Label: "why", Text: layout.Sentence(f.Explanation)},
-			layout.Fact{Label: "when", Text: whenText(f, r.Faults)},
-			layout.Fact{Label: "still met", Text: keptText(r)})
-	}
-	list = append(list, layout.Fact{Label: "tested", Text: ranText(in.Info)}, layout.Fact{Label: "options", Text: strings.Join(optionsOf(r.Target), ", ")},
-		layout.Fact{Label: "upgrade", Text: upgradeText(r)}, layout.Fact{Label: "checked", Text: checkedText(in)})
-	if r.Ops.Total > 0 {
-		hung := ""
-		if r.Ops.Hung > 0 {
-			hung = fmt.Sprintf(" (%s hung)", harness.Number(r.Ops.Hung))
-		}
-		abandoned := ""
-		if r.Ops.Abandoned > 0 {
-			abandoned = fmt.Sprintf(" (%s aborted on purpose)", harness.Number(r.Ops.Abandoned))
-		}
-		text := fmt.Sprintf("%s succeeded, %s failed%s, %s indeterminate%s",
-			harness.Number(r.Ops.OK), harness.Number(r.Ops.Fail), abandoned, harness.Number(r.Ops.Info), hung)
-		if figure.HasLatencies(in.History) {
-			text += fmt.Sprintf("; latency p50 %s, p99 %s, max %s", layout.Span(r.P50), layout.Span(r.P99), layout.Span(r.Max))
-		}
-		list = append(list, layout.Fact{Label: "operations", Text: text})
-		list = append(list, accountingRows(r)...)
-	}
-	list = append(list, layout.Fact{Label: "regions", Text: RegionsText(RegionRows(r.Regions))})
-	list = append(list, layout.Fact{Label: "available", Text: availableText(r)}, layout.Fact{Label: "errors", Text: layout.Sentence(r.Observable)},
-		layout.Fact{Label: "recovery", Text: layout.Sentence(r.Recoverable)})
-	for _, c := range r.Coverage {
-		label := map[bool]string{true: "met", false: "not met"}[c.Met]
-		list = append(list, layout.Fact{Label: label, Text: layout.Sentence(c.Rule) + " (" + layout.Sentence(c.Detail) + ")"})
-	}
-	return slices.DeleteFunc(list, func(f layout.Fact) bool { return f.Label != "" && f.Text == "" })
-}
-
 // availableText gives the figure that the requirement available is about, or returns "".
 func availableText(r harness.Results) string {
 	if r.Available == nil {

@@ -47,11 +47,11 @@ type Page struct {
 	Heat       *figure.Heatmap
 	Clients    *figure.ClientsPicture
 	Grid       *gridPicture
+	GridNotes  []string
 	Requests   *figure.RequestsPicture
 	Leaders    *figure.LeaderBand
 	Figures    []layout.Fact
-	Metrics    []layout.Fact
-	Regions    []RegionRow
+	Metrics    layout.Section
 	LeftOut    []omissionRow
 	Next       []step
 	Commands   []layout.Fact
@@ -73,9 +73,8 @@ type Page struct {
 	LogsAbout    string
 	Coverage     []harness.CoverageRule
 	Checks       []checkRow
-	Accounting   []layout.Fact
-	Notes        []string
-	Setup        []layout.Fact
+	Accounting   layout.Section
+	Setup        layout.Section
 }
 
 type findingRow struct{ Name, Summary, Guarantee, Held, Key, Explanation, During string }
@@ -110,7 +109,7 @@ func PageOf(in figure.Input) Page {
 	p := Page{
 		Outcome: layout.OutcomeOf(r), Target: layout.TargetName(r.Target), Setting: settingOf(in), Headline: headline(in), Clients: figure.ClientsPictureOf(in),
 		Figures: figuresOf(in), Next: nextSteps(in), Commands: pageCommands(in), Heat: figure.HeatmapOf(in), Checks: checkRows(r),
-		Setup: setupOf(in), Leaders: figure.LeaderBandOf(in), Why: whySectionOf(in), Metrics: metricFacts(in), Regions: RegionRows(r.Regions),
+		Leaders: figure.LeaderBandOf(in), Why: whySectionOf(in),
 		Grid: gridPictureOf(in), Requests: figure.RequestsPictureOf(in),
 	}
 	for i := range p.Next {
@@ -131,7 +130,9 @@ func PageOf(in figure.Input) Page {
 		p.Headline = layout.UpperFirst(p.Outcome.Meaning)
 	}
 	p.LongOutage = longOutageText(r)
-	p.Accounting = accountingRows(r)
+	p.Metrics = pageSection(in, metricsTitle)
+	p.Accounting = pageSection(in, checksTitle)
+	p.Setup = pageSection(in, setupTitle)
 	p.Invariants = invariantRows(r)
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
@@ -146,12 +147,10 @@ func PageOf(in figure.Input) Page {
 		}
 		p.Findings = append(p.Findings, findingRowOf(f, r.Faults))
 	}
-	for _, note := range r.Notes {
-		text := noteText(note)
-		if p.Grid != nil { // they qualify the grid, so they are sentences below it
-			text = noteSentence(r, note)
+	if p.Grid != nil { // the notes qualify the grid, so they are sentences below it
+		for _, note := range r.Notes {
+			p.GridNotes = append(p.GridNotes, noteSentence(r, note))
 		}
-		p.Notes = append(p.Notes, text)
 	}
 	for _, c := range r.Coverage {
 		p.Coverage = append(p.Coverage, harness.CoverageRule{Rule: layout.Sentence(c.Rule), Met: c.Met, Detail: layout.Sentence(c.Detail)})

@@ -128,8 +128,8 @@ func checkRows(r harness.Results) []checkRow {
 	return rows
 }
 
-// setupOf returns the inputs of the run, from run.json.
-func setupOf(in figure.Input) []layout.Fact {
+// setupRows returns the inputs of the run, from run.json.
+func setupRows(in figure.Input) []layout.Fact {
 	info := in.Info
 	if info.Schema == "" {
 		return []layout.Fact{{Label: "history", Text: layout.Clean(in.Results.Run, 200)}}
@@ -151,8 +151,7 @@ func setupOf(in figure.Input) []layout.Fact {
 		{Label: "guarantees", Text: heldTo(in.Results)},
 		{Label: "workload", Text: layout.Clean(info.Workload, 120)},
 		{Label: "nemesis", Text: layout.Clean(info.Nemesis, 200)},
-		{Label: "nodes",
-			Text: layout.Clean(strings.Join(info.Nodes, ", "), 200)},
+		{Label: "nodes", Text: layout.Clean(strings.Join(info.Nodes, ", "), 200)},
 		{Label: "regions", Text: layout.Clean(info.Regions.String(), 120)},
 		{Label: "clients", Text: clients},
 		{Label: "rate", Text: rate},
@@ -210,22 +209,4 @@ func commandLine(argv []string) string {
 		words[i] = layout.Quoted(word)
 	}
 	return strings.Join(words, " ")
-}
-
-// accountingRows says what the verdict made of the operations, and why it did not use some responses. Results of earlier releases have
-// no rows.
-func accountingRows(r harness.Results) []layout.Fact {
-	a := r.Accounting
-	total := a.Checked + a.Indeterminate + a.Failed + a.Malformed + a.Unchecked
-	if total == 0 {
-		return nil
-	}
-
-	counts := fmt.Sprintf("%s checked, %s indeterminate, %s failed without effect, %s malformed, %s unchecked", harness.Number(a.Checked),
-		harness.Number(a.Indeterminate), harness.Number(a.Failed), harness.Number(a.Malformed), harness.Number(a.Unchecked))
-	rows := []layout.Fact{{Label: "accounting", Text: harness.Counted(total, "operation") + ": " + counts}}
-	for _, group := range a.Reasons {
-		rows = append(rows, layout.Fact{Label: "not checked", Text: layout.Clean(group.String(), 400)})
-	}
-	return rows
 }

@@ -326,7 +326,7 @@ func (p *printer) drawing(f harness.Finding, r harness.Results, leaders []figure
 
 // full writes everything that is known, and the exit code.
 func (p *printer) full(in figure.Input) {
-	for _, f := range facts(in) {
+	for _, f := range textRows(in) {
 		p.Labelled(f.Label, f.Text)
 	}
 	p.invariants(in.Results)
