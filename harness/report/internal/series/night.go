@@ -35,16 +35,8 @@ type nightPage struct {
 	Tested       []testedRow
 	Coverage     []coverageRow
 	Grid         nightGrid
-	Lists        []nightList
+	Lists        []layout.Section
 }
-
-// nightList is a list of what needs a look for another reason than a failure.
-type nightList struct {
-	Title string
-	Rows  []listRow
-}
-
-type listRow struct{ Name, What, Report string }
 
 func nightPageOf(n nights.Night) nightPage {
 	p := nightPage{Night: n, Grid: gridOf(n), About: nightAbout(n)}
@@ -56,32 +48,35 @@ func nightPageOf(n nights.Night) nightPage {
 	p.Tested = testedRows(n.Tested)
 	p.Coverage = coverageRows(n.Coverage)
 	p.addFailures()
-	for _, list := range []nightList{
-		{fixedFailures, fixRows(n.Fixed)},
-		{absentFailures, absenceRows(n.Absent)},
-		{allowedFailures, allowedRows(n.Allowed, len(n.Allowed))},
-		{hiddenBugs, runRows(n.Hidden)},
-		{layout.NoVerdictReasons, reasonRows(n, otherReasons(n))},
-		{doubtfulTests, doubtRows(n.Doubtful)},
-		{"Tests in which no run reached a verdict", runRows(n.Silent)},
-		{"Unsimulated events", unsimulatedRunRows(n.Unsimulated)},
-		{"Thread interleavings that were not covered", threadRows(n.Threaded)},
-		{"Operations that were left out", omissionRunRows(n.LeftOut)},
-		{"Missed a required metric", runRows(n.Late)},
-		{skippedTests, skippedRows(n.NotReached)},
-		{refusedTests, refusedRows(n.Refused)},
-	} {
-		if len(list.Rows) > 0 {
-			p.Lists = append(p.Lists, list)
-		}
-	}
+	p.Lists = nightSections(n)
 	return p
 }
 
-func unsimulatedRunRows(runs []nights.Run) []listRow {
-	var rows []listRow
+// nightSections returns the lists of what needs a look for another reason than a failure, without the empty ones. The page and Markdown
+// show them all. The terminal has room only for some, which [NightText] chooses.
+func nightSections(n nights.Night) []layout.Section {
+	all := []layout.Section{
+		{Title: fixedFailures, Rows: fixRows(n.Fixed)},
+		{Title: absentFailures, Rows: absenceRows(n.Absent)},
+		{Title: allowedFailures, Rows: allowedRows(n.Allowed, len(n.Allowed))},
+		{Title: hiddenBugs, Rows: runRows(n.Hidden)},
+		{Title: layout.NoVerdictReasons, Rows: reasonRows(n, otherReasons(n))},
+		{Title: doubtfulTests, Rows: doubtRows(n.Doubtful)},
+		{Title: "Tests in which no run reached a verdict", Rows: runRows(n.Silent)},
+		{Title: "Unsimulated events", Rows: unsimulatedRunRows(n.Unsimulated)},
+		{Title: "Thread interleavings that were not covered", Rows: threadRows(n.Threaded)},
+		{Title: "Operations that were left out", Rows: omissionRunRows(n.LeftOut)},
+		{Title: "Missed a required metric", Rows: runRows(n.Late)},
+		{Title: skippedTests, Rows: skippedRows(n.NotReached)},
+		{Title: refusedTests, Rows: refusedRows(n.Refused)},
+	}
+	return slices.DeleteFunc(all, func(s layout.Section) bool { return len(s.Rows) == 0 })
+}
+
+func unsimulatedRunRows(runs []nights.Run) []layout.Fact {
+	var rows []layout.Fact
 	for _, r := range runs {
-		rows = append(rows, listRow{Name: layout.TargetName(r.Target), What: fmt.Sprintf("with seed %d, %s", r.Seed, layout.Clean(r.Unsimulated, 300))})
+		rows = append(rows, layout.Fact{Label: layout.TargetName(r.Target), Text: fmt.Sprintf("with seed %d, %s", r.Seed, layout.Clean(r.Unsimulated, 300))})
 	}
 	return rows
 }
@@ -91,7 +86,7 @@ func otherReasons(n nights.Night) []nights.Reason {
 	return slices.DeleteFunc(slices.Concat(n.Reasons, n.Excused), func(r nights.Reason) bool { return r.Cause != "" && len(n.Inconclusive) > 0 })
 }
 
-func fixRows(fixes []nights.Fix) (rows []listRow) {
+func fixRows(fixes []nights.Fix) (rows []layout.Fact) {
 	for _, f := range fixes {
 		name := layout.TargetName(f.Target) + ": " + layout.Clean(string(f.Identity), 300)
 		if f.Faults != "" {
@@ -101,25 +96,25 @@ func fixRows(fixes []nights.Fix) (rows []listRow) {
 		if f.Seeds > 0 {
 			what += ", nor with " + harness.Counted(f.Seeds, "recorded seed") + " on the changed server"
 		}
-		rows = append(rows, listRow{Name: name, What: what})
+		rows = append(rows, layout.Fact{Label: name, Text: what})
 	}
 	return rows
 }
 
-func absenceRows(absent []nights.Absence) (rows []listRow) {
+func absenceRows(absent []nights.Absence) (rows []layout.Fact) {
 	for _, a := range absent {
 		what := "not in " + harness.Counted(a.Runs, "run")
 		if a.LastSeen != "" {
 			what += "; last seen on " + day(a.LastSeen)
 		}
-		rows = append(rows, listRow{Name: layout.Clean(a.Failure, 300), What: what + " (" + layout.Clean(a.Note, 300) + ")"})
+		rows = append(rows, layout.Fact{Label: layout.Clean(a.Failure, 300), Text: what + " (" + layout.Clean(a.Note, 300) + ")"})
 	}
 	return rows
 }
 
-func doubtRows(doubts []nights.Doubt) (rows []listRow) {
+func doubtRows(doubts []nights.Doubt) (rows []layout.Fact) {
 	for _, d := range doubts {
-		rows = append(rows, listRow{Name: layout.Clean(d.Cell, 200), What: fmt.Sprintf("%d of %s", d.Runs, harness.Counted(d.Of, "run"))})
+		rows = append(rows, layout.Fact{Label: layout.Clean(d.Cell, 200), Text: fmt.Sprintf("%d of %s", d.Runs, harness.Counted(d.Of, "run"))})
 	}
 	return rows
 }
@@ -137,26 +132,26 @@ const (
 )
 
 // allowedRows has a row for each target, with its most frequent anomalies.
-func allowedRows(failures []nights.Failure, most int) []listRow {
-	var rows []listRow
+func allowedRows(failures []nights.Failure, most int) []layout.Fact {
+	var rows []layout.Fact
 	var kinds []string // of the last row
 	for _, f := range failures {
 		name, what := layout.TargetName(f.Target), fmt.Sprintf("%s in %d", layout.Clean(several(f.Anomaly), 60), f.Runs)
-		if len(rows) == 0 || rows[len(rows)-1].Name != name {
-			rows = append(rows, listRow{Name: name})
+		if len(rows) == 0 || rows[len(rows)-1].Label != name {
+			rows = append(rows, layout.Fact{Label: name})
 			kinds = nil
 			what += " of " + harness.Counted(f.Of, "run")
 		}
 		kinds = append(kinds, what)
-		rows[len(rows)-1].What = harness.Listed(kinds, most)
+		rows[len(rows)-1].Text = harness.Listed(kinds, most)
 	}
 	return rows
 }
 
-func runRows(runs []nights.Run) []listRow {
-	var rows []listRow
+func runRows(runs []nights.Run) []layout.Fact {
+	var rows []layout.Fact
 	for _, r := range runs {
-		rows = append(rows, listRow{layout.Clean(cmp.Or(r.Bug, r.Cell), 200), reasonText(r.What), reportIn(r.Folder)})
+		rows = append(rows, layout.Fact{Label: layout.Clean(cmp.Or(r.Bug, r.Cell), 200), Text: reasonText(r.What), Link: reportIn(r.Folder)})
 	}
 	return rows
 }
@@ -176,12 +171,12 @@ func reasonText(reason string) string {
 }
 
 // refusedRows has a row for each reason, without its advice.
-func refusedRows(runs []nights.Run) []listRow {
-	var rows []listRow
+func refusedRows(runs []nights.Run) []layout.Fact {
+	var rows []layout.Fact
 	var tests []int // of each row
 	for _, r := range runs {
 		why, _, _ := strings.Cut(r.What, "\n")
-		row := listRow{Name: layout.TargetName(r.Target), What: layout.Sentence(why)}
+		row := layout.Fact{Label: layout.TargetName(r.Target), Text: layout.Sentence(why)}
 		i := slices.Index(rows, row)
 		if i < 0 {
 			i, rows, tests = len(rows), append(rows, row), append(tests, 0)
@@ -189,7 +184,7 @@ func refusedRows(runs []nights.Run) []listRow {
 		tests[i]++
 	}
 	for i := range rows {
-		rows[i].What += " (" + harness.Counted(tests[i], "test") + ")"
+		rows[i].Text += " (" + harness.Counted(tests[i], "test") + ")"
 	}
 	return rows
 }
@@ -199,12 +194,12 @@ func reportIn(folder string) string {
 }
 
 // reasonRows has a row for each reason: how many runs, and whose.
-func reasonRows(n nights.Night, reasons []nights.Reason) []listRow {
+func reasonRows(n nights.Night, reasons []nights.Reason) []layout.Fact {
 	short := map[string]string{} // by cell
 	for _, c := range n.Plan {
 		short[c.Name] = c.Target + " under " + c.Faults
 	}
-	var rows []listRow
+	var rows []layout.Fact
 	for _, r := range reasons {
 		name := fmt.Sprintf("%d of %s", r.Runs, harness.Counted(n.Runs+n.Virtual, "run"))
 		var tests []string
@@ -214,15 +209,15 @@ func reasonRows(n nights.Night, reasons []nights.Reason) []listRow {
 			}
 		}
 		what := fmt.Sprintf("%s (seed %d; tests: %s)", reasonText(r.What), r.Seed, harness.Listed(tests, 5))
-		rows = append(rows, listRow{name, what, reportIn(r.Folder)})
+		rows = append(rows, layout.Fact{Label: name, Text: what, Link: reportIn(r.Folder)})
 	}
 	return rows
 }
 
 // skippedRows has a row for each test, or for each target if there are many.
-func skippedRows(skipped []nights.Skipped) []listRow {
+func skippedRows(skipped []nights.Skipped) []layout.Fact {
 	const many = 20
-	var rows []listRow
+	var rows []layout.Fact
 	for _, s := range skipped {
 		what := "has never been run"
 		switch {
@@ -231,14 +226,14 @@ func skippedRows(skipped []nights.Skipped) []listRow {
 		case s.Bug != "":
 			what = "this known bug has never been found"
 		}
-		rows = append(rows, listRow{Name: layout.Clean(cmp.Or(s.Bug, s.Name), 200), What: what})
+		rows = append(rows, layout.Fact{Label: layout.Clean(cmp.Or(s.Bug, s.Name), 200), Text: what})
 	}
 	if len(rows) <= many {
 		return rows
 	}
 	rows = nil
 	for _, group := range skippedTargets(skipped) {
-		rows = append(rows, listRow{Name: group.target, What: group.about})
+		rows = append(rows, layout.Fact{Label: group.target, Text: group.about})
 	}
 	return rows
 }
@@ -336,16 +331,16 @@ func NightHTML(w io.Writer, n nights.Night) error {
 	return templates().ExecuteTemplate(w, "night.html", nightPageOf(n))
 }
 
-func omissionRunRows(runs []nights.Run) []listRow {
-	var rows []listRow
+func omissionRunRows(runs []nights.Run) []layout.Fact {
+	var rows []layout.Fact
 	for _, r := range runs {
-		rows = append(rows, listRow{Name: layout.TargetName(r.Target), What: layout.Clean(r.LeftOut, 200)})
+		rows = append(rows, layout.Fact{Label: layout.TargetName(r.Target), Text: layout.Clean(r.LeftOut, 200)})
 	}
 	return rows
 }
 
 // threadRows has one row for all targets that need the same runtime to cover their threads.
-func threadRows(runs []nights.Run) []listRow {
+func threadRows(runs []nights.Run) []layout.Fact {
 	var limits []harness.ThreadLimit
 	targets := map[harness.ThreadLimit][]string{}
 	for _, r := range runs {
@@ -355,10 +350,10 @@ func threadRows(runs []nights.Run) []listRow {
 		targets[r.Threads] = append(targets[r.Threads], layout.TargetName(r.Target))
 	}
 
-	var rows []listRow
+	var rows []layout.Fact
 	for _, limit := range limits {
 		note := limit.Note().Render(cmdline.StoredProgram, planKeys{})
-		rows = append(rows, listRow{Name: strings.Join(targets[limit], ", "), What: layout.Clean(note, 300)})
+		rows = append(rows, layout.Fact{Label: strings.Join(targets[limit], ", "), Text: layout.Clean(note, 300)})
 	}
 	return rows
 }

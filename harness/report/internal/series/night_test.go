@@ -306,7 +306,7 @@ func TestANightSaysOnceWhichTargetsHadThreads(t *testing.T) {
 			t.Errorf("want one note with the runtime:\n%s", output)
 		}
 	}
-	if rows := threadRows(n.Threaded); rows[0].Name != "kv, queue" {
+	if rows := threadRows(n.Threaded); rows[0].Label != "kv, queue" {
 		t.Errorf("the rows are %+v", rows)
 	}
 }

@@ -57,7 +57,7 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 		}
 	}
 	for _, r := range doubtRows(n.Doubtful) {
-		suite.AddProblem(doubtfulTests, r.Name, r.What+" were inconclusive", false)
+		suite.AddProblem(doubtfulTests, r.Label, r.Text+" were inconclusive", false)
 	}
 	for _, shard := range n.Missing {
 		suite.AddProblem("Missing shards", shard, "the shard did not finish", false)

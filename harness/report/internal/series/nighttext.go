@@ -25,20 +25,20 @@ func NightText(w io.Writer, n nights.Night, page string, options layout.TextOpti
 		p.Paragraph("  ", 2, p.Style.Plain, strings.Join(night.Details, " "))
 	}
 	printFailures(p, night)
-	printRows(p, fixedFailures, fixRows(n.Fixed))
-	printRows(p, absentFailures, absenceRows(n.Absent))
-	printRows(p, doubtfulTests, doubtRows(n.Doubtful))
-	printRows(p, allowedFailures, allowedRows(n.Allowed, most))
+	p.Section(layout.Section{Title: fixedFailures, Rows: fixRows(n.Fixed)}, most)
+	p.Section(layout.Section{Title: absentFailures, Rows: absenceRows(n.Absent)}, most)
+	p.Section(layout.Section{Title: doubtfulTests, Rows: doubtRows(n.Doubtful)}, most)
+	p.Section(layout.Section{Title: allowedFailures, Rows: allowedRows(n.Allowed, most)}, most)
 	printReasons(p, otherReasons(n))
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
-		p.Paragraph("  ", 2, p.Style.Plain, "Unsimulated event in "+r.Name+": "+r.What)
+		p.Paragraph("  ", 2, p.Style.Plain, "Unsimulated event in "+r.Label+": "+r.Text)
 	}
 	for _, r := range slices.Concat(threadRows(n.Threaded), omissionRunRows(n.LeftOut)) {
-		p.Paragraph("  ", 2, p.Style.Plain, r.Name+": "+r.What)
+		p.Paragraph("  ", 2, p.Style.Plain, r.Label+": "+r.Text)
 	}
 	if refused := refusedRows(n.Refused); n.Runs+n.Virtual == 0 { // otherwise they are expected, because a plan combines lists
 		for _, r := range refused[:min(len(refused), most)] {
-			p.Paragraph("  ", 2, p.Style.Plain, r.Name+": "+r.What)
+			p.Paragraph("  ", 2, p.Style.Plain, r.Label+": "+r.Text)
 		}
 	}
 	if len(n.NotReached) > 0 {
@@ -62,19 +62,6 @@ func NightText(w io.Writer, n nights.Night, page string, options layout.TextOpti
 	p.Line("  " + page)
 	_, err := w.Write(p.Out.Bytes())
 	return err
-}
-
-func printRows(p *layout.Printer, title string, rows []listRow) {
-	if len(rows) == 0 {
-		return
-	}
-	p.Line("  " + title + ":")
-	for _, r := range rows[:min(len(rows), mostListed)] {
-		p.Paragraph("    ", 4, p.Style.Plain, r.Name+": "+r.What)
-	}
-	if len(rows) > mostListed {
-		p.Line(fmt.Sprintf("    and %d more", len(rows)-mostListed))
-	}
 }
 
 func printReasons(p *layout.Printer, reasons []nights.Reason) {
@@ -221,12 +208,7 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 	}
 	writeTested(&m, p)
 	for _, list := range p.Lists {
-		m.Heading(list.Title)
-		var rows [][]string
-		for _, r := range list.Rows {
-			rows = append(rows, []string{r.Name, r.What})
-		}
-		m.Table([]string{"", ""}, "--- ---", rows)
+		m.Section(list)
 	}
 	_, err := w.Write(m.Out.Bytes())
 	return err
