@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestNoUnescapedHTML: the package must not use the types that turn off the escaping of html/template.
@@ -97,3 +99,5 @@ func membersOf(pointer reflect.Type) (names []string) {
 	}
 	return names
 }
+
+func TestMain(m *testing.M) { testtier.Compute(m) }

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/internal/rulename"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestComparison: targets are grouped by what they give up. A run that failed is not counted, and one without a verdict proves
@@ -167,3 +168,5 @@ func TestOneSuspectRunKeepsATargetFromBeingCorrect(t *testing.T) {
 		}
 	}
 }
+
+func TestMain(m *testing.M) { testtier.Compute(m) }

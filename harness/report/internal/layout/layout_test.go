@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 // TestOutcome: the word and the exit code of each verdict. Green never stands over something that went wrong.
@@ -130,3 +131,5 @@ func TestAFlagStaysOnTheLineOfItsValue(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestMain(m *testing.M) { testtier.Compute(m) }

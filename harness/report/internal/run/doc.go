@@ -2,7 +2,7 @@
 //
 // # Files
 //
-//   - gather.go, files.go: reading a run's directory, and writing the reports into it
+//   - gather.go: reading a run's directory, and writing the reports into it
 //   - text.go, html.go, ci.go: the terminal, the page, and Markdown and JUnit for CI services
 //   - explain.go: the output of `capsize explain`, which shows every finding with its counterexample
 //   - headline.go, counterexample.go: the one-sentence description of a finding, and the guarantee that it violates

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
+	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
@@ -79,3 +80,5 @@ func compareGolden(t *testing.T, path string, got []byte) {
 			layout.Clip(layout.Clean(diff, 6000), 6000))
 	}
 }
+
+func TestMain(m *testing.M) { testtier.Compute(m) }

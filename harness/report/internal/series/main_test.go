@@ -1,9 +1,0 @@
-package series
-
-import (
-	"testing"
-
-	"github.com/capsize-dev/capsize/internal/testtier"
-)
-
-func TestMain(m *testing.M) { testtier.Compute(m) }
