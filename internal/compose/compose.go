@@ -37,7 +37,9 @@ type Loaded struct {
 	*project.Project
 	Files []string // as they were merged
 	// Ignored has the services of each harmless key, which capsize does not honour.
-	Ignored map[string][]string
+	Ignored KeyUsers
+	// Unhonoured has the services of each key that capsize ignores although it can change how the system behaves. A note names them.
+	Unhonoured KeyUsers
 	// Notes are sentences about other differences from what Compose would start.
 	Notes []string
 	// Inherited has the variables that the files have taken from the environment: NAME=VALUE for a plain setting, and NAME for a value
@@ -97,7 +99,7 @@ func (r *reader) load(o Options) (*Loaded, error) {
 		return newReader(r.snapshot, r.repo).resolve(files, o.Omit, fewer)
 	})
 
-	c := newConverter(parsed, r.repo, files)
+	c := newConverter(parsed, r.repo, files, r.skippedHooks)
 	if err := c.convert(); err != nil {
 		return nil, invalid(files[0], err)
 	}
@@ -122,6 +124,7 @@ func (r *reader) resolve(files, omit []string, variables *variables) (*types.Pro
 	if err := checkSafety(parsed, r.repo, files[0]); err != nil {
 		return nil, err
 	}
+	r.skippedHooks = removeUnsafeHooks(parsed, r.repo)
 	if err := addPreStartJobs(parsed); err != nil {
 		return nil, invalid(files[0], err)
 	}

@@ -29,9 +29,9 @@ type converter struct {
 	budget budget                        // of the containers, each of which has a copy of its service
 }
 
-func newConverter(parsed *types.Project, repo repository, files []string) *converter {
+func newConverter(parsed *types.Project, repo repository, files []string, unhonoured KeyUsers) *converter {
 	return &converter{
-		Loaded: &Loaded{Project: &project.Project{Name: parsed.Name}, Files: files, Ignored: map[string][]string{}},
+		Loaded: &Loaded{Project: &project.Project{Name: parsed.Name}, Files: files, Ignored: KeyUsers{}, Unhonoured: unhonoured},
 		parsed: parsed,
 		repo:   repo,
 		builds: buildsByImage(parsed),
@@ -54,13 +54,18 @@ func (c *converter) convert() error {
 	if len(c.Containers) == 0 {
 		return errors.New("every service has 0 replicas")
 	}
-	if err := c.checkKeys(); err != nil {
-		return err
-	}
 
 	c.addVolumesFrom()
 	c.mountNestedStores()
-	return c.convertNetworks()
+	if err := c.convertNetworks(); err != nil {
+		return err
+	}
+
+	c.checkKeys()
+	if len(c.Unhonoured) > 0 {
+		c.Notes = append(c.Notes, "these keys are ignored, although they can change how the system behaves: "+c.Unhonoured.String())
+	}
+	return nil
 }
 
 // addService adds the containers of a service.
@@ -202,6 +207,7 @@ func limitsOf(s types.ServiceConfig) project.Limits {
 	if limits.CPUs == 0 && s.CPUQuota > 0 {
 		const defaultPeriod = 100_000 // microseconds
 		limits.CPUs = float64(s.CPUQuota) / float64(cmp.Or(s.CPUPeriod, defaultPeriod))
+		limits.IsCPUQuota = true
 	}
 	return limits
 }

@@ -12,9 +12,40 @@ import (
 
 func hooksOf(written []types.ServiceHook) (hooks []project.Hook) {
 	for _, h := range written {
+		if len(h.Command) == 0 { // checkKeys notes it
+			continue
+		}
 		hooks = append(hooks, project.Hook{Command: h.Command, User: h.User, WorkingDir: h.WorkingDir, Env: h.Environment.ToMapping()})
 	}
 	return hooks
+}
+
+// removeUnsafeHooks removes the hooks that could reach beyond their cluster, and returns their keys. Their project is not refused, because
+// earlier releases ran it without any hooks. The other hooks of such a key are removed too, because they may depend on the unsafe one.
+func removeUnsafeHooks(parsed *types.Project, repo repository) KeyUsers {
+	removed := KeyUsers{}
+	isPrivileged := func(h types.ServiceHook) bool { return h.Privileged }
+	for _, name := range parsed.ServiceNames() {
+		s := parsed.Services[name]
+		a := audit{parsed: parsed, repo: repo}
+		for _, hook := range s.PreStart {
+			a.checkService(types.ServiceConfig{ContainerSpec: hook.ContainerSpec})
+		}
+		if len(a.findings) > 0 {
+			s.PreStart = nil
+			removed.add("pre_start with "+a.findings[0], name)
+		}
+		if slices.ContainsFunc(s.PostStart, isPrivileged) {
+			s.PostStart = nil
+			removed.add("post_start with privileged", name)
+		}
+		if slices.ContainsFunc(s.PreStop, isPrivileged) {
+			s.PreStop = nil
+			removed.add("pre_stop with privileged", name)
+		}
+		parsed.Services[name] = s
+	}
+	return removed
 }
 
 func preStartName(s types.ServiceConfig, index int) string {

@@ -10,16 +10,16 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// A key is honoured, or harmless, or else refused. So one that a later Compose adds cannot be dropped silently.
+// A key is honoured, or harmless, or else ignored with a note. So one that a later Compose adds cannot be dropped silently. Only
+// [checkSafety] refuses keys, because projects with any of the others ran in earlier releases.
 //
 // The lists have paths below a service, or below the top of the file if they begin with a slash. A path covers all that is below it, and
 // KEY=VALUE covers only that value. Indexes of lists, and the names of networks, volumes and dependencies, are not part of a path.
 
-// honouredKeys are converted. [checkSafety] and [keyCheck.visitService] refuse some of their values.
+// honouredKeys are converted. [checkSafety] refuses some of their values, and [keyCheck.visitService] notes some others.
 var honouredKeys = strings.Fields(`
 	image platform profiles extends scale deploy.replicas
 	build.context build.dockerfile build.dockerfile_inline build.target build.args build.additional_contexts build.tags build.platforms
@@ -57,14 +57,13 @@ var harmlessKeys = strings.Fields(`
 // keyCheck finds the keys of a project that are not honoured.
 type keyCheck struct {
 	*converter
-	refused map[string][]string         // the services of each key
 	bases   map[*types.BuildConfig]bool // that have been visited
 	service string                      // that is being visited
 }
 
-// checkKeys fills Ignored, and refuses all other keys that are not honoured in one error.
-func (c *converter) checkKeys() error {
-	k := keyCheck{converter: c, refused: map[string][]string{}, bases: map[*types.BuildConfig]bool{}}
+// checkKeys fills Ignored and Unhonoured.
+func (c *converter) checkKeys() {
+	k := keyCheck{converter: c, bases: map[*types.BuildConfig]bool{}}
 	for _, k.service = range c.parsed.ServiceNames() {
 		s := c.parsed.Services[k.service]
 		k.visitBuild(s.Build) // another service may run its image
@@ -75,24 +74,14 @@ func (c *converter) checkKeys() error {
 	}
 	for _, k.service = range slices.Sorted(maps.Keys(c.parsed.Jobs)) {
 		triggers := c.parsed.Jobs[k.service].Triggers
-		k.refuseIf(triggers != nil && len(triggers.Schedule) > 0, "jobs.triggers.schedule")
-		c.ignore("jobs", k.service)
+		k.noteIf(triggers != nil && len(triggers.Schedule) > 0, "jobs.triggers.schedule")
+		c.Ignored.add("jobs", k.service)
 	}
-	if len(k.refused) == 0 {
-		return nil
-	}
-
-	var lines []string
-	for _, key := range slices.Sorted(maps.Keys(k.refused)) {
-		lines = append(lines, "\n    "+key+" ("+prose.And(slices.Compact(k.refused[key]))+")")
-	}
-	return advice.Refuse("%s has keys that can change how the system behaves, and that capsize cannot honour:%s", c.Files[0], strings.Join(lines, "")).
-		Try(`if the system works without them, remove them, or reset them in an override file with "KEY: !reset null"`)
 }
 
-func (k *keyCheck) refuseIf(isRefused bool, key string) {
-	if isRefused {
-		k.refused[key] = append(k.refused[key], k.service)
+func (k *keyCheck) noteIf(isUnhonoured bool, key string) {
+	if isUnhonoured {
+		k.Unhonoured.add(key, k.service)
 	}
 }
 
@@ -119,23 +108,28 @@ func (k *keyCheck) visitService(s types.ServiceConfig) {
 	}
 
 	for name := range s.Sysctls {
-		k.refuseIf(!networkSysctl.MatchString(name) && !ipcSysctl.MatchString(name), "sysctls."+name)
+		k.noteIf(!networkSysctl.MatchString(name) && !ipcSysctl.MatchString(name), "sysctls."+name)
 	}
 	for name := range s.DependsOn {
 		_, isJob := k.parsed.Jobs[name]
-		k.refuseIf(isJob, `depends_on with an entry of "jobs"`)
+		k.noteIf(isJob, `depends_on with an entry of "jobs"`)
 	}
 	for _, hook := range s.PreStart { // its other keys are those of a service by now
-		k.refuseIf(hook.PerReplica && s.GetScale() > 1, "pre_start.per_replica")
+		k.noteIf(hook.PerReplica && s.GetScale() > 1, "pre_start.per_replica")
 	}
 	for _, hook := range slices.Concat(s.PostStart, s.PreStop) {
-		k.refuseIf(len(hook.Command) == 0, "a hook without a command")
+		k.noteIf(len(hook.Command) == 0, "a hook without a command")
 	}
 	for _, v := range s.Volumes {
-		k.refuseIf(v.Type == types.VolumeTypeTmpfs && v.ReadOnly, "volumes.read_only of a tmpfs")
+		if misread := driveLetterOf(v); misread != nil {
+			k.Unhonoured.add("the volume "+misread.String(), k.service)
+			k.Notes = append(k.Notes, misread.advice())
+			continue
+		}
+		k.noteIf(v.Type == types.VolumeTypeTmpfs && v.ReadOnly, "volumes.read_only of a tmpfs")
 		if v.Type == types.VolumeTypeBind && v.Bind != nil && !bool(v.Bind.CreateHostPath) {
 			_, err := os.Stat(v.Source)
-			k.refuseIf(os.IsNotExist(err), "volumes.bind.create_host_path, because "+shortPath(v.Source)+" does not exist")
+			k.noteIf(os.IsNotExist(err), "volumes.bind.create_host_path, because "+shortPath(v.Source)+" does not exist")
 		}
 	}
 }
@@ -165,7 +159,7 @@ func (k *keyCheck) visit(path string, value any) {
 	switch {
 	case value == nil, isMapping && len(fields) == 0, slices.Contains(honouredKeys, path):
 	case slices.Contains(harmlessKeys, path):
-		k.ignore(key, k.service)
+		k.Ignored.add(key, k.service)
 	case isList:
 		for _, item := range items {
 			k.visit(path, item)
@@ -175,7 +169,7 @@ func (k *keyCheck) visit(path string, value any) {
 			k.visit(path+"."+name, field)
 		}
 	default:
-		k.refuseIf(!slices.Contains(honouredKeys, fmt.Sprint(path, "=", value)), key)
+		k.noteIf(!slices.Contains(honouredKeys, fmt.Sprint(path, "=", value)), key)
 	}
 }
 
@@ -186,8 +180,20 @@ func asTree(element any) (tree any) {
 	return tree
 }
 
-func (c *converter) ignore(key, service string) {
-	if !slices.Contains(c.Ignored[key], service) {
-		c.Ignored[key] = append(c.Ignored[key], service)
+// KeyUsers has the services that use each of some keys.
+type KeyUsers map[string][]string
+
+func (u KeyUsers) add(key, service string) {
+	if !slices.Contains(u[key], service) {
+		u[key] = append(u[key], service)
 	}
+}
+
+// String returns the keys in order, as in "mac_address (db and web), runtime (db)".
+func (u KeyUsers) String() string {
+	var texts []string
+	for _, key := range slices.Sorted(maps.Keys(u)) {
+		texts = append(texts, key+" ("+prose.And(u[key])+")")
+	}
+	return strings.Join(texts, ", ")
 }

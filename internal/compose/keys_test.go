@@ -30,8 +30,16 @@ func expectAll(t *testing.T, got string, parts ...string) {
 	}
 }
 
-func TestAKeyThatIsNeitherHonouredNorHarmlessIsRefused(t *testing.T) {
-	got := refusalOf(t, `
+// notesOf loads a project, and returns it with its notes.
+func notesOf(t *testing.T, text string) (*Loaded, string) {
+	t.Helper()
+	inRepository(t, map[string]string{"compose.yaml": text})
+	l := load(t, Options{})
+	return l, strings.Join(l.Notes, "\n")
+}
+
+func TestAKeyThatIsNeitherHonouredNorHarmlessIsNoted(t *testing.T) {
+	_, got := notesOf(t, `
 services:
   a:
     build: {context: ., secrets: [key]}
@@ -43,16 +51,16 @@ services:
     configs: [templated]
   b: {image: b, scale: 2, pre_start: [{command: x, per_replica: true, oom_kill_disable: true}]}
 jobs: {backup: {image: b, triggers: {schedule: ["* * * * *"]}}}
-networks: {default: {enable_ipv4: false}}
+networks: {default: {enable_ipv4: false, ipam: {config: [{subnet: 10.8.0.0/24, ip_range: 10.9.0.0/24}]}}}
 configs: {templated: {content: x, template_driver: golang}}
 secrets: {key: {file: compose.yaml}}
 `)
 	expectAll(t, got, "build.secrets (a)", "runtime (a)", "blkio_config (a)", "sysctls.vm.overcommit_memory", "networks.interface_name",
 		"./absent does not exist", "configs.template_driver", "pre_start.per_replica (b)", "oom_kill_disable (b-pre-start-1)",
-		"jobs.triggers.schedule (backup)", "networks.enable_ipv4", "!reset")
+		"jobs.triggers.schedule (backup)", "networks.enable_ipv4", "can change how the system behaves", `ip_range "10.9.0.0/24"`)
 }
 
-func TestUsualSpellingsAreNotRefused(t *testing.T) {
+func TestUsualSpellingsGetNoNote(t *testing.T) {
 	inRepository(t, map[string]string{"compose.yaml": `
 services:
   a:
@@ -67,6 +75,9 @@ volumes: {data: {driver: local, external: false}}
 networks: {default: {driver: bridge, ipam: {driver: default}}}
 `})
 	l := load(t, Options{})
+	if len(l.Unhonoured) > 0 {
+		t.Errorf("these keys are not honoured: %s", l.Unhonoured)
+	}
 	if got := l.Container("a").Platform.String(); got != "linux/amd64" {
 		t.Errorf("the platform is %s", got)
 	}
@@ -87,15 +98,34 @@ func TestTheManualListsEveryHarmlessKey(t *testing.T) {
 	}
 }
 
-func TestHooksAndBasesGetNoMoreAccessThanServices(t *testing.T) {
+func TestBasesGetNoMoreAccessThanServices(t *testing.T) {
 	got := refusalOf(t, `
 services:
-  a: {image: a, pre_start: [{command: x, volumes: ["..:/outside"]}]}
-  b: {image: b, post_start: [{command: x, privileged: true}]}
   c: {build: {context: ., additional_contexts: {base: "service:base"}}}
   base: {build: .., profiles: [build]}
 `)
-	expectAll(t, got, "a: volumes: ", "b: privileged, in a hook", "c: build.context: ")
+	expectAll(t, got, "c: build.context: ")
+}
+
+func TestAHookThatAsksForMoreAccessDoesNotRun(t *testing.T) {
+	l, notes := notesOf(t, `
+services:
+  a: {image: a, pre_start: [{command: x, volumes: ["..:/outside"]}, {command: y}]}
+  b: {image: b, post_start: [{command: x, privileged: true}], pre_stop: [{command: x}]}
+  c: {image: c, pre_start: [{command: x, network_mode: host}], pre_stop: [{command: x, privileged: true}]}
+`)
+	expectAll(t, notes, "pre_start with volumes: ", "post_start with privileged (b)", "pre_start with network_mode: host (c)", "pre_stop with privileged (c)")
+	if len(l.Containers) != 3 {
+		t.Errorf("the project has %d containers, so a hook of pre_start would run", len(l.Containers))
+	}
+	for node, want := range map[string]int{"a": 0, "b": 1, "c": 0} {
+		c := l.Container(node)
+		if got := len(c.PreStart) + len(c.PostStart) + len(c.PreStop); got != want || len(c.Mounts) > 0 {
+			t.Errorf("%s has %d hooks and the mounts %v, want %d and none", node, got, c.Mounts, want)
+		}
+	}
+
+	expectAll(t, refusalOf(t, "services: {a: {image: a, privileged: true, pre_start: [{command: x}]}}"), "a: privileged")
 }
 
 func TestAServiceFindsTheBuildOfAnother(t *testing.T) {

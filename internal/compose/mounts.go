@@ -61,8 +61,8 @@ func secretTarget(reference types.ServiceSecretConfig) string {
 }
 
 func (c *converter) addVolume(container *project.Container, v types.ServiceVolumeConfig) (err error) {
-	if err := checkDriveLetter(v); err != nil {
-		return err
+	if driveLetterOf(v) != nil { // checkKeys notes it
+		return nil
 	}
 	mount := project.Mount{Target: path.Join("/", v.Target), ReadOnly: v.ReadOnly}
 	options := cmp.Or(v.Volume, &types.ServiceVolumeVolume{})
@@ -89,15 +89,24 @@ func (c *converter) addVolume(container *project.Container, v types.ServiceVolum
 // drivePath matches a path that begins with a Windows drive.
 var drivePath = regexp.MustCompile(`^(\pL):(/.*)`)
 
-// checkDriveLetter refuses the short syntax for a volume whose name is one letter. On every system, Compose reads "a:/data" as a Windows
-// path, and Docker then refuses the mount because its target is not absolute.
-func checkDriveLetter(v types.ServiceVolumeConfig) error {
+// driveLetter is the short syntax for a volume whose name is one letter. On every system, Compose reads "a:/data" as a Windows path, and
+// Docker then refuses the mount because its target is not absolute.
+type driveLetter struct{ name, target string }
+
+// driveLetterOf returns nil for any other mount.
+func driveLetterOf(v types.ServiceVolumeConfig) *driveLetter {
 	parts := drivePath.FindStringSubmatch(cmp.Or(v.Source, v.Target))
 	if parts == nil || path.IsAbs(v.Target) {
 		return nil
 	}
-	return fmt.Errorf(`volumes: Compose reads "%s:%s" as a Windows path, and cannot mount it; give the volume a longer name, `+
-		"or write {type: volume, source: %[1]s, target: %[2]s}", parts[1], parts[2])
+	return &driveLetter{name: parts[1], target: parts[2]}
+}
+
+func (d driveLetter) String() string { return d.name + ":" + d.target }
+
+func (d driveLetter) advice() string {
+	return fmt.Sprintf(`Compose reads "%s" as a Windows path, and cannot mount it; give the volume a longer name, `+
+		"or write {type: volume, source: %s, target: %s}", d, d.name, d.target)
 }
 
 func tmpfsOptions(tmpfs *types.ServiceVolumeTmpfs) string {

@@ -17,11 +17,10 @@ func storeAt(l *Loaded, node, dir string) *project.Store {
 
 func TestAVolumeNamedWithOneLetterNeedsTheLongSyntax(t *testing.T) {
 	const long = "{type: volume, source: a, target: /data}"
-	for mount, isRefused := range map[string]bool{`"a:/data"`: true, `"a:/data:ro"`: true, long: false, `"ab:/data"`: false, `"./a:/data"`: false} {
-		inRepository(t, map[string]string{"compose.yaml": "services: {db: {image: x, volumes: [" + mount + "]}}\nvolumes: {a: {}, ab: {}}"})
-		_, err := new(Snapshot).Load(Options{Files: []string{"compose.yaml"}})
-		if (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), long) {
-			t.Errorf("%s: %v", mount, err)
+	for mount, isIgnored := range map[string]bool{`"a:/data"`: true, `"a:/data:ro"`: true, long: false, `"ab:/data"`: false, `"./a:/data"`: false} {
+		l, notes := notesOf(t, "services: {db: {image: x, volumes: ["+mount+"]}}\nvolumes: {a: {}, ab: {}}")
+		if mounts := l.Container("db").Mounts; (len(mounts) == 0) != isIgnored || strings.Contains(notes, long) != isIgnored {
+			t.Errorf("%s gives the mounts %v and the notes %q", mount, mounts, notes)
 		}
 	}
 }

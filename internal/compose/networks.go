@@ -69,7 +69,7 @@ func (c *converter) resolverOf(s types.ServiceConfig) project.Resolver {
 		if err == nil && server != engineResolver && (server.IsLoopback() || c.isStaticAddress(text)) {
 			resolver.Servers = append(resolver.Servers, server)
 		} else {
-			c.ignore("dns", s.Name)
+			c.Ignored.add("dns", s.Name)
 		}
 	}
 	return resolver
@@ -166,9 +166,10 @@ func (c *converter) networkOf(name string) (project.Network, error) {
 		if pool.IPRange != "" {
 			dynamic, err := netip.ParsePrefix(pool.IPRange)
 			if err != nil || !prefix.Contains(dynamic.Addr()) {
-				return network, fmt.Errorf("invalid ip_range %q: expected a part of the subnet %s", pool.IPRange, prefix)
+				c.Notes = append(c.Notes, fmt.Sprintf("the ip_range %q is ignored, because it is not a part of the subnet %s", pool.IPRange, prefix))
+			} else {
+				subnet.Range = dynamic.Masked()
 			}
-			subnet.Range = dynamic.Masked()
 		}
 		network.Subnets = append(network.Subnets, subnet)
 	}

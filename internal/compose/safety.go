@@ -56,7 +56,7 @@ func (a *audit) refuseIf(isRefused bool, format string, args ...any) {
 	if !isRefused {
 		return
 	}
-	if finding := fmt.Sprintf(format, args...); !slices.Contains(a.findings, finding) { // a hook repeats the keys of its service
+	if finding := fmt.Sprintf(format, args...); !slices.Contains(a.findings, finding) { // several hooks or builds may have it
 		a.findings = append(a.findings, finding)
 	}
 }
@@ -86,12 +86,6 @@ func (a *audit) checkService(s types.ServiceConfig) {
 	}
 	if s.Build != nil {
 		a.checkBuild(s.Build)
-	}
-	for _, hook := range s.PreStart {
-		a.checkService(types.ServiceConfig{ContainerSpec: hook.ContainerSpec})
-	}
-	for _, hook := range slices.Concat(s.PostStart, s.PreStop) {
-		a.refuseIf(hook.Privileged, "privileged, in a hook")
 	}
 }
 
@@ -144,7 +138,7 @@ func (a *audit) checkMount(v types.ServiceVolumeConfig) {
 		a.refuseIf(len(volume.DriverOpts) > 0, "volumes: %s has driver_opts", v.Source)
 		a.refuseIf(volume.Driver != "" && volume.Driver != "local", "volumes: %s has the driver %s", v.Source, volume.Driver)
 	case types.VolumeTypeBind:
-		if checkDriveLetter(v) == nil { // otherwise the converter refuses it, with the real cause
+		if driveLetterOf(v) == nil { // otherwise it is not mounted
 			a.checkSource("volumes", v.Source)
 		}
 	default:

@@ -113,6 +113,8 @@ type reader struct {
 	used     map[sourceFile]content
 	budget   budget
 	secrets  secretSet
+	// skippedHooks is the result of [removeUnsafeHooks].
+	skippedHooks KeyUsers
 }
 
 func newReader(snapshot *Snapshot, repo repository) *reader {

@@ -96,6 +96,8 @@ type Container struct {
 
 	// Resolved is the image that the container runs. It is the zero value until the image has been found or built.
 	Resolved Image `json:"-"`
+	// Unavailable has the keys that the container engine cannot honour for this container, each with the reason. It is set with Resolved.
+	Unavailable []string `json:"-"`
 	// IsMember is set if faults may hit the container. The others are left alone.
 	IsMember bool `json:"-"`
 	// IsJob is set if the container must have finished before the load.
@@ -244,6 +246,7 @@ type Limits struct {
 	MemoryAndSwap int64  `json:"-"` // 0 means twice the Memory, and -1 no limit
 	CPUShares     int64  `json:"-"`
 	CPUSet        string `json:"-"`
+	IsCPUQuota    bool   `json:"-"` // CPUs is from "cpu_quota", and not from "cpus"
 }
 
 // Ulimit is a limit of setrlimit(2).

@@ -51,9 +51,11 @@ func newComposeTarget(p plans.Plan) (harness.Target, error) {
 		return nil, err
 	}
 	if p.Runtime == harness.NativeRuntime || p.Runtime == harness.VirtualRuntime {
-		if err := inimage.Check(loaded.Project, p.Runtime); err != nil {
+		notes, err := inimage.Check(loaded.Project, p.Runtime)
+		if err != nil {
 			return nil, err
 		}
+		loaded.Notes = append(loaded.Notes, notes...)
 	}
 	if virtualtime.IsChild() { // its history must not depend on where the repository is
 		loaded.MakeSourcesRelative()

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -14,21 +15,31 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// containerKeys has a test for each key of a service that only a container engine can honour.
-var containerKeys = map[string]func(*project.Container) bool{
+// keyTests has a test for each of some keys of a service.
+type keyTests map[string]func(*project.Container) bool
+
+// refusedKeys need a container engine, and no release has run a project with one of them outside containers.
+var refusedKeys = keyTests{
 	"cap_add":    func(c *project.Container) bool { return len(c.AddedCapabilities) > 0 },
-	"cpu_shares": func(c *project.Container) bool { return c.Limits.CPUShares > 0 },
-	"cpus":       func(c *project.Container) bool { return c.Limits.CPUs > 0 },
-	"cpuset":     func(c *project.Container) bool { return c.Limits.CPUSet != "" },
-	"dns":        func(c *project.Container) bool { return len(c.Resolver.Servers) > 0 },
+	"cpus":       func(c *project.Container) bool { return c.Limits.CPUs > 0 && !c.Limits.IsCPUQuota },
 	"mem_limit":  func(c *project.Container) bool { return c.Limits.Memory > 0 },
 	"pids_limit": func(c *project.Container) bool { return c.Limits.Processes > 0 },
-	"platform":   func(c *project.Container) bool { return !c.Platform.Accepts("linux", runtime.GOARCH) },
-	"sysctls":    func(c *project.Container) bool { return len(c.Sysctls)+len(c.IPCSysctls) > 0 },
-	"tty":        func(c *project.Container) bool { return c.HasTerminal },
+	"sysctls":    func(c *project.Container) bool { return len(c.Sysctls) > 0 },
 	"ulimits":    func(c *project.Container) bool { return len(c.Limits.Ulimits) > 0 },
+}
 
-	"a tmpfs that has a size or is read-only": func(c *project.Container) bool {
+// ignoredKeys need a container engine too, but earlier releases ran projects with them.
+var ignoredKeys = keyTests{
+	"cpu_quota":     func(c *project.Container) bool { return c.Limits.IsCPUQuota },
+	"cpu_shares":    func(c *project.Container) bool { return c.Limits.CPUShares > 0 },
+	"cpuset":        func(c *project.Container) bool { return c.Limits.CPUSet != "" },
+	"dns":           func(c *project.Container) bool { return len(c.Resolver.Servers) > 0 },
+	"memswap_limit": func(c *project.Container) bool { return c.Limits.MemoryAndSwap != 0 },
+	"platform":      func(c *project.Container) bool { return !c.Platform.Accepts("linux", runtime.GOARCH) },
+	"tty":           func(c *project.Container) bool { return c.HasTerminal },
+
+	"the sysctls of the IPC namespace": func(c *project.Container) bool { return len(c.IPCSysctls) > 0 },
+	"the limits of a tmpfs": func(c *project.Container) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(c.Tmpfs)), limitedTmpfs.MatchString)
 	},
 }
@@ -36,28 +47,49 @@ var containerKeys = map[string]func(*project.Container) bool{
 // limitedTmpfs matches the options with which a write can fail.
 var limitedTmpfs = regexp.MustCompile(`\b(size|nr_blocks|nr_inodes|ro)\b`)
 
-// Check refuses a project that the native or the virtual runtime could not start as Compose would.
-func Check(p *project.Project, runtime string) error {
-	var refused []string
-	for _, key := range slices.Sorted(maps.Keys(containerKeys)) {
+// usedBy returns the keys that some containers have, each with its services.
+func (tests keyTests) usedBy(containers []*project.Container) (used []string) {
+	for _, key := range slices.Sorted(maps.Keys(tests)) {
 		var services []string
-		for _, c := range p.Containers {
-			if containerKeys[key](c) {
+		for _, c := range containers {
+			if tests[key](c) {
 				services = append(services, c.Service)
 			}
 		}
 		if len(services) > 0 {
-			refused = append(refused, key+" ("+prose.And(slices.Compact(services))+")")
+			used = append(used, key+" ("+prose.And(slices.Compact(services))+")")
 		}
 	}
-	refused = append(refused, refusedOfNetworks(p)...)
-	if len(refused) == 0 {
-		return nil
+	return used
+}
+
+// splitHooks separates the containers of "pre_start" from the others. Earlier releases ignored those hooks, whatever keys they had.
+func splitHooks(p *project.Project) (services, hooks []*project.Container) {
+	for _, c := range p.Containers {
+		isHookOf := func(owner *project.Container) bool { return slices.Contains(owner.PreStart, c.Node) }
+		if slices.ContainsFunc(p.Containers, isHookOf) {
+			hooks = append(hooks, c)
+		} else {
+			services = append(services, c)
+		}
+	}
+	return services, hooks
+}
+
+// Check refuses a project that the native or the virtual runtime cannot start. Otherwise it returns notes about the keys that the runtime
+// ignores.
+func Check(p *project.Project, runtime string) (notes []string, err error) {
+	services, hooks := splitHooks(p)
+	if refused := slices.Concat(refusedKeys.usedBy(services), refusedOfNetworks(p)); len(refused) > 0 {
+		return nil, advice.Refuse("the %s runtime cannot honour %s", runtime, prose.And(refused)).
+			Tryf("remove what the servers can do without, in the file or with KEY: !reset in an override file; or use %s",
+				remedy.Set("runtime", harness.ContainerRuntime))
 	}
 
-	return advice.Refuse("the %s runtime cannot honour %s", runtime, prose.And(refused)).
-		Tryf("remove what the servers can do without, in the file or with KEY: !reset in an override file; or use %s",
-			remedy.Set("runtime", harness.ContainerRuntime))
+	if ignored := slices.Concat(ignoredKeys.usedBy(p.Containers), refusedKeys.usedBy(hooks)); len(ignored) > 0 {
+		notes = append(notes, "the "+runtime+" runtime ignores what only containers can honour: "+strings.Join(ignored, ", "))
+	}
+	return notes, nil
 }
 
 func refusedOfNetworks(p *project.Project) (refused []string) {

@@ -32,7 +32,7 @@ func New(job nodes.Job, runtime string) (c *Cluster, err error) {
 	c = &Cluster{job: job, images: map[string]project.Image{}, imageOf: map[string]string{}}
 	p := job.Spec.Project
 	if p != nil {
-		if err := Check(p, runtime); err != nil {
+		if _, err := Check(p, runtime); err != nil { // the inspection has shown the notes
 			return nil, err
 		}
 		c.placement.AddProject(p)

@@ -53,20 +53,16 @@ func TestAProjectKeepsItsAddressesAndNames(t *testing.T) {
 func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	limited := attached("db", "back", "10.1.0.2")
 	limited.Limits.Memory = 1 << 30
-	limited.Limits.CPUShares = 2
-	limited.HasTerminal = true
-	limited.Platform = project.Platform{OS: "linux", Architecture: "s390x"}
-	limited.Tmpfs = map[string]string{"/run": "mode=700,size=1m"}
+	limited.Limits.CPUs = 0.5
 	limited.Sysctls = map[string]string{"net.core.somaxconn": "1024"}
 	p := &project.Project{
 		Networks:   []project.Network{withSubnet("back", "10.0.0.0/8"), {Name: "six", HasIPv6: true}},
 		Containers: []*project.Container{limited, attached("web", "back", "10.2.0.2")},
 	}
 
-	err := Check(p, "virtual")
+	_, err := Check(p, "virtual")
 	for _, want := range []string{
-		"the virtual runtime", "mem_limit (db)", "sysctls (db)", "enable_ipv6 (the network six)", "static addresses", "platform (db)", "a tmpfs",
-		"cpu_shares (db)", "tty (db)",
+		"the virtual runtime", "mem_limit (db)", "cpus (db)", "sysctls (db)", "enable_ipv6 (the network six)", "static addresses",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -74,13 +70,45 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	}
 }
 
+func TestWhatAReleaseRanWithoutAnEngineIsNoted(t *testing.T) {
+	db := &project.Container{
+		Node: "db", Service: "db", PreStart: []string{"hook"},
+		HasTerminal: true,
+		Platform:    project.Platform{OS: "linux", Architecture: "s390x"},
+		Tmpfs:       map[string]string{"/run": "mode=700,size=1m"},
+		IPCSysctls:  map[string]string{"kernel.msgmax": "9999"},
+		Resolver:    project.Resolver{Servers: []netip.Addr{netip.MustParseAddr("127.0.0.53")}},
+		Limits:      project.Limits{CPUShares: 2, CPUSet: "0", CPUs: 0.5, IsCPUQuota: true, MemoryAndSwap: -1},
+	}
+	hook := &project.Container{Node: "hook", Service: "hook", Limits: project.Limits{Memory: 1 << 30}}
+
+	notes, err := Check(&project.Project{Containers: []*project.Container{db, hook}}, "virtual")
+	if err != nil || len(notes) != 1 {
+		t.Fatalf("got %q, %v", notes, err)
+	}
+	for _, want := range []string{
+		"the virtual runtime", "tty (db)", "platform (db)", "tmpfs (db)", "IPC namespace (db)", "dns (db)", "cpu_shares (db)", "cpuset (db)",
+		"cpu_quota (db)", "memswap_limit (db)", "mem_limit (hook)",
+	} {
+		if !strings.Contains(notes[0], want) {
+			t.Errorf("%q lacks %q", notes[0], want)
+		}
+	}
+
+	plain := &project.Container{Node: "db", Service: "db", Tmpfs: map[string]string{"/run": "mode=700"}}
+	if notes, err := Check(&project.Project{Containers: []*project.Container{plain}}, "virtual"); err != nil || notes != nil {
+		t.Errorf("a project without such keys gets %q, %v", notes, err)
+	}
+}
+
 // A key that only containers learn to honour would otherwise be dropped silently here.
-func TestEverySettingIsHonouredRefusedOrDocumented(t *testing.T) {
+func TestEverySettingIsHonouredRefusedNotedOrDocumented(t *testing.T) {
 	const (
 		honoured = `Node Service Image Build Entrypoint Command Env WorkingDir KeepsStdinOpen Hostname Domain Networks ExtraHosts Resolver
 			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop
 			SharedMemory Options HasInit `
-		refused = "Platform Servers Sysctls IPCSysctls AddedCapabilities Memory MemoryAndSwap CPUs CPUSet Processes Ulimits CPUShares HasTerminal "
+		refused = "Sysctls AddedCapabilities Memory CPUs Processes Ulimits "
+		noted   = "Platform Servers IPCSysctls MemoryAndSwap IsCPUQuota CPUSet CPUShares HasTerminal "
 		// See "Differences from Compose" in docs/compose-reference.md.
 		documented = "User Groups DroppedCapabilities NoNewPrivileges"
 	)
@@ -89,7 +117,7 @@ func TestEverySettingIsHonouredRefusedOrDocumented(t *testing.T) {
 			if field.Name == "Resolved" { // the remaining fields are not from the file
 				break
 			}
-			if !slices.Contains(strings.Fields(honoured+refused+documented), field.Name) {
+			if !slices.Contains(strings.Fields(honoured+refused+noted+documented), field.Name) {
 				t.Errorf("nothing says what %T.%s means outside containers", settings, field.Name)
 			}
 		}

@@ -38,7 +38,7 @@ func TestAnImageIsPulledForThePlatformOfItsService(t *testing.T) {
 	w.expect(run, exitcode.Environment, "could not be pulled")
 	w.write("compose.override.yaml", "services: {redis: {platform: linux/s390x}}")
 	w.expect(run, exitcode.Valid)
-	w.expect(run+" --runtime native", exitcode.Usage, `cannot honour platform \(redis\)`)
+	w.expect(run+" --runtime native", exitcode.Usage, `is for linux/s390x`)
 }
 
 // publishFor pushes an image as if it existed only for another architecture. Its programs still run without an emulator.

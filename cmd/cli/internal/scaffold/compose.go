@@ -56,6 +56,9 @@ func (pr Project) FromCompose(ctx context.Context, file, service string, flags p
 	if ignored := loaded.IgnoredKeys(); len(ignored) > 0 {
 		pr.printFact("? ", "these keys of "+file+" are ignored: "+strings.Join(ignored, ", "))
 	}
+	if len(loaded.Unhonoured) > 0 {
+		pr.printFact("? ", "these keys of "+file+" are ignored, although they can change how the system behaves: "+loaded.Unhonoured.String())
+	}
 	console.PrintSteps(pr.Stdout, cmdline.New("trust").Typed(), cmdline.New("run").Typed())
 	if servers := gorun.FindServers(); len(servers) > 0 {
 		fmt.Fprintf(pr.Stdout, "\nTo test the Go server without Docker instead, delete %s, and run:\n  %s\n", plans.DefaultFile,

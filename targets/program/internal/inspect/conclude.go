@@ -160,10 +160,22 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	if ignored := in.Loaded.IgnoredKeys(); len(ignored) > 0 {
 		lines = append(lines, "ignored: "+strings.Join(ignored, ", "))
 	}
-	for _, note := range slices.Concat(in.Loaded.Notes, in.dataNotes(c, choices), in.jobNotes(), in.applicationNotes(c), doubts) {
+	for _, note := range slices.Concat(in.Loaded.Notes, in.engineNotes(), in.dataNotes(c, choices), in.jobNotes(), in.applicationNotes(c), doubts) {
 		lines = append(lines, "note: "+note)
 	}
 	return lines
+}
+
+// engineNotes name the keys that this container engine cannot honour.
+func (in *inspection) engineNotes() (notes []string) {
+	for _, c := range in.project.Containers {
+		for _, key := range c.Unavailable {
+			if note := c.Service + " runs without its " + key; !slices.Contains(notes, note) { // replicas have the same keys
+				notes = append(notes, note)
+			}
+		}
+	}
+	return notes
 }
 
 func describeApplication(dependencies []string) string {

@@ -2,6 +2,7 @@
 package serviceimage
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -10,7 +11,10 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"regexp"
+	goruntime "runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -37,6 +41,11 @@ func Prepare(ctx context.Context, p *project.Project, runtime string, progress f
 		return nil, err
 	}
 
+	for _, c := range p.Containers {
+		if !c.Platform.Accepts("linux", goruntime.GOARCH) { // inimage.Check has noted it, and only an image for this machine can run
+			c.Platform = project.Platform{}
+		}
+	}
 	servers := harness.Servers{}
 	err := forEachImage(ctx, p, progress, func(c *project.Container, name string) (err error) {
 		servers[c.Node], err = imagecache.Get(ctx, imagecache.Request{Image: name, Runtime: runtime}, progress)
@@ -69,20 +78,23 @@ func prepareInEngine(ctx context.Context, p *project.Project, progress func(stri
 	defer func() { _ = e.Close() }()
 
 	return forEachImage(ctx, p, progress, func(c *project.Container, name string) error {
-		if err := pullForPlatform(ctx, e, c, progress); err != nil {
-			return err
-		}
+		// Earlier releases ignored the platform, so an image for another one is better than none.
+		pullErr := pullForPlatform(ctx, e, c, progress)
 		found, err := images.Resolve(ctx, e, name, "", progress)
 		if err != nil {
-			return err
+			return cmp.Or(pullErr, err)
 		}
 		inspected, err := e.ImageInspect(ctx, found.Ref)
 		if err != nil {
 			return fmt.Errorf("cannot inspect the image %s: %w", name, err)
 		}
 		if !c.Platform.Accepts(inspected.Os, inspected.Architecture) {
-			return advice.Refuse("the image %s is for %s/%s, but the service has the platform %s", name, inspected.Os, inspected.Architecture, c.Platform).
-				Try(`correct or remove "platform" in the Compose file`)
+			c.Unavailable = append(c.Unavailable,
+				fmt.Sprintf("platform, because the engine could get %s only for %s/%s", name, inspected.Os, inspected.Architecture))
+		}
+		if !hasCPUs(e, c.Limits.CPUSet) {
+			c.Limits.CPUSet = ""
+			c.Unavailable = append(c.Unavailable, "cpuset, because the engine has only "+harness.Counted(e.CPUs, "CPU"))
 		}
 
 		// Both types are the same JSON object.
@@ -95,6 +107,16 @@ func prepareInEngine(ctx context.Context, p *project.Project, progress func(stri
 		image.Ref = found.Name
 		c.SetImage(image)
 		return nil
+	})
+}
+
+var cpuNumber = regexp.MustCompile(`\d+`)
+
+// hasCPUs reports whether an engine has all CPUs of a set such as "0-3,8". It would refuse to create a container with any other.
+func hasCPUs(e *engine.Engine, set string) bool {
+	return !slices.ContainsFunc(cpuNumber.FindAllString(set, -1), func(text string) bool {
+		number, err := strconv.Atoi(text)
+		return err != nil || number >= e.CPUs
 	})
 }
 
