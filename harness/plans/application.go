@@ -7,7 +7,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/replay"
-	"github.com/capsize-dev/capsize/nemesis"
 )
 
 // applicationRate fills a connection pool within seconds if requests hang, and most applications sustain it on a laptop.
@@ -21,7 +20,6 @@ func isApplication(target harness.Target) bool { return harness.AboutOf(target).
 // withApplicationDefaults returns the usual plan of an application. Its load is the same in a swarm, because a rate that the application
 // cannot sustain tests nothing.
 func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
-	usual.Nemesis = nemesis.StandardName
 	usual.Rate = applicationRate
 	usual.OpTimeout = harness.DefaultOpTimeout
 	if given.Runtime == harness.VirtualRuntime && given.IsCompose() { // whether a dependency syncs its directories is not the user's question

@@ -229,8 +229,7 @@ func (c Parts) searching(p Plan) []Repeated {
 	}
 	swarm := p
 	swarm.Nemesis = nemesis.SwarmName
-	recommended := cmp.Or(harness.AboutOf(target).Recommended.Nemesis, fallback.Nemesis)
-	plain := p.Under(Plan{Nemesis: recommended, Rate: 200, TimeLimit: searchTimeLimit(target, 10*time.Second)})
+	plain := p.Under(Plan{Nemesis: p.searchFaults(target), Rate: 200, TimeLimit: searchTimeLimit(target, 10*time.Second)})
 	return []Repeated{{Plan: swarm}, {Plan: plain, Seldom: true}}
 }
 

@@ -28,14 +28,45 @@ func (p Plan) standardLane(test harness.Test) harness.Nemesis {
 	return standard
 }
 
-// withStandardFaults applies harness.Recommendation.Standard, and gives the standard faults their own times. It returns the plan with its
-// faults named, and the usual plan.
+// hasTimeFor reports whether a plan's time limit is expected to fit a round of the standard faults.
+func (p Plan) hasTimeFor(standard nemesis.Standard) bool {
+	return p.TimeLimit == 0 || p.TimeLimit >= standard.ExpectedTime()
+}
+
+// isProject reports whether a plan is that of a Compose project whose members are known.
+func (p Plan) isProject(about harness.About) bool { return p.IsCompose() && len(about.Roles) > 0 }
+
+// briefProjectFaults returns the faults of a Compose project whose time limit is too short for the standard faults. They include a power
+// loss, because a Compose file often trades durability for speed without saying so.
+func briefProjectFaults(about harness.About) string {
+	if len(about.Roles.Nodes()) == 1 {
+		return "pause,kill,unplug"
+	}
+	partition := "partition"
+	if served := about.Roles[0]; len(served.Nodes) > 1 && served.HasLeader {
+		partition += ":" + served.Name + ".leader-or-one"
+	}
+	if about.ManualRecovery != "" {
+		return partition + ",pause,kill,unplug"
+	}
+	return partition + ",pause,kill,unplug:all"
+}
+
+// withStandardFaults makes the standard faults the default of an application, of a Compose project, and of a target with
+// harness.Recommendation.Standard, provided that they fit. It also gives them their own times. It returns the plan with its faults named,
+// and the usual plan.
 func (c Parts) withStandardFaults(p, usual Plan, target harness.Target) (Plan, Plan) {
 	about := harness.AboutOf(target)
 	standard := nemesis.NewStandard(harness.Test{Target: target, Runtime: p.Runtime, Nodes: cmp.Or(p.Nodes, usual.Nodes)})
+	isProject := p.isProject(about)
 	prefersStandard := func(timing Plan) bool {
-		fits := timing.TimeLimit == 0 || timing.TimeLimit >= standard.ExpectedTime()
-		return about.Recommended.Standard && len(about.Upgrades) == 0 && !timing.hasFixedTiming() && fits
+		if isProject || about.Application != nil { // fixed times apply to the standard faults, which then fit any time limit
+			return timing.hasFixedTiming() || timing.hasTimeFor(standard)
+		}
+		return about.Recommended.Standard && len(about.Upgrades) == 0 && !timing.hasFixedTiming() && timing.hasTimeFor(standard)
+	}
+	if isProject {
+		usual.Nemesis = briefProjectFaults(about)
 	}
 	if prefersStandard(p) {
 		usual.Nemesis = nemesis.StandardName
@@ -67,6 +98,15 @@ func unlessEqual(given, usual time.Duration) time.Duration {
 		return 0
 	}
 	return given
+}
+
+// searchFaults returns the faults of a search's runs that use no swarm.
+func (p Plan) searchFaults(target harness.Target) string {
+	about := harness.AboutOf(target)
+	if p.isProject(about) && !p.hasTimeFor(nemesis.NewStandard(harness.Test{Target: target, Runtime: p.Runtime})) {
+		return briefProjectFaults(about)
+	}
+	return cmp.Or(about.Recommended.Nemesis, fallback.Nemesis)
 }
 
 // searchTimeLimit returns the time limit of a search's runs with the recommended faults. It is open for the standard faults, which a short
