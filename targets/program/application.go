@@ -19,6 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // recognizeApplication sets the application and its roles, unless the clients connect to a datastore.
@@ -176,7 +177,7 @@ func (c composeProject) StarterPlan() *starterplan.Plan {
 
 // StarterPlan implements [starterplan.Source].
 func (t *composeTarget) StarterPlan() *starterplan.Plan {
-	if t.application == nil || len(t.application.Requests) == 0 {
+	if t.application == nil || t.serving.clients.About().Recommended.Workload != template.OnlyRequests {
 		return nil
 	}
 	return &starterplan.Plan{Calls: t.plan.Calls, Database: t.choices.SQLService(builtin.Protocols())}

@@ -11,10 +11,18 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/starterplan"
+	"github.com/capsize-dev/capsize/nemesis"
+	"github.com/capsize-dev/capsize/workloads"
 )
 
 // projectTarget returns the target of a Compose project in a new working directory.
 func projectTarget(t *testing.T, services, keys string) (harness.Target, error) {
+	t.Helper()
+	return Target(projectPlan(t, services, keys))
+}
+
+// projectPlan returns the plan of a Compose project in a new working directory.
+func projectPlan(t *testing.T, services, keys string) plans.Plan {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
@@ -31,7 +39,7 @@ func projectTarget(t *testing.T, services, keys string) (harness.Target, error) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Target(p)
+	return p
 }
 
 func TestApplicationsAndTheirDependencies(t *testing.T) {
@@ -121,6 +129,44 @@ func describeLayout(about harness.About) string {
 		names = append(names, role.Name)
 	}
 	return fmt.Sprint(names, about.Application.Dependencies)
+}
+
+func TestAProjectGetsTheStandardFaultsIfTheyFit(t *testing.T) {
+	const (
+		standard    = nemesis.StandardName
+		services    = "db: {image: redis}, replica: {image: redis}, api: {image: shop, depends_on: [db]}"
+		application = "connect: api:80\nmembers: api,db\ncalls: {home: GET /}\n"
+		replicated  = "connect: db:6379,replica:6379\nmembers: db,replica\nspeaks: redis\n"
+		single      = "connect: db:6379\nmembers: db\nspeaks: redis\n"
+	)
+	parts := plans.Parts{Workloads: workloads.All(), Faults: nemesis.All(), Program: Target}
+	for keys, want := range map[string]string{
+		application:                                        standard,
+		application + "time_limit: 10m":                    standard,
+		application + "time_limit: 20s":                    "partition,pause,kill,unplug:all",
+		application + "time_limit: 20s\ninterval: 5s":      standard,
+		application + "time_limit: 20s\nnemesis: standard": standard,
+		replicated:                     standard,
+		replicated + "time_limit: 10s": "partition:servers.leader-or-one,pause,kill,unplug:all",
+		single + "time_limit: 3s":      "pause,kill,unplug",
+	} {
+		_, complete, _, err := parts.Resolve(projectPlan(t, services, keys+"\nruntime: containers"))
+		if err != nil || complete.Nemesis != want {
+			t.Errorf("%q has the faults %q, want %q (%v)", keys, complete.Nemesis, want, err)
+		}
+	}
+}
+
+func TestOnlyAnApplicationWithoutADatatypeGetsAStarterPlan(t *testing.T) {
+	for calls, want := range map[string]bool{"home: GET /": true, "home: GET /, read: 'GET /{key}', write: 'PUT /{key} {value}'": false} {
+		target, err := projectTarget(t, "db: {image: redis}, api: {image: shop, depends_on: [db]}", "connect: api:80\nmembers: api,db\ncalls: {"+calls+"}")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if starter := target.(starterplan.Source).StarterPlan(); (starter != nil) != want {
+			t.Errorf("%s has the starter plan %+v", calls, starter)
+		}
+	}
 }
 
 func TestTheStarterPlanIsAcceptedWithAndWithoutItsExamples(t *testing.T) {

@@ -50,6 +50,8 @@ type Search struct {
 	Stalled string
 	// Rejected is a sentence about the last guess that read a value back but that a run would refuse, or "".
 	Rejected string
+	// WasUnavailable is set if a guessed write of the last call of Find failed as it does while a server or its database starts.
+	WasUnavailable bool
 
 	used int
 }
@@ -57,6 +59,7 @@ type Search struct {
 // Find returns templates with which a value was written to one of the nodes and read back. If known has templates, only those are tried.
 // The doubts are sentences about responses for which no rule was found. A cluster without a leader fails, so the caller should try again.
 func (s *Search) Find(ctx context.Context, nodes []Node, known API) (api API, doubts []string, found bool) {
+	s.WasUnavailable = false
 	for _, node := range nodes {
 		api = known
 		isGuessed := known.Read == ""
@@ -101,6 +104,11 @@ type response struct {
 }
 
 func (r response) isSuccess() bool { return r.status/100 == 2 }
+
+// isServerError is false for the status with which a server rejects a method that it does not have.
+func (r response) isServerError() bool {
+	return r.status >= http.StatusInternalServerError && r.status != http.StatusNotImplemented
+}
 
 func (r response) String() string { return template.HTTPResponse(r.status, r.body).Describe(quote) }
 
@@ -181,6 +189,7 @@ func (s *Search) guess(ctx context.Context, node Node, api *API) bool {
 	accepted := map[string]response{}
 	for _, write := range writes {
 		r, err := s.send(ctx, node, write, s.newValues())
+		s.WasUnavailable = s.WasUnavailable || err != nil || r.isServerError()
 		if errors.Is(err, context.DeadlineExceeded) { // the node waits for a leader, so the other writes would only wait too
 			s.Stalled = fmt.Sprintf("%s did not respond to %s within %s", node.Name, write, requestTimeout)
 			break

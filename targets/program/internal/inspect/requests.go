@@ -26,7 +26,7 @@ import (
 type requests struct {
 	keys     plans.Plan
 	doubts   []string
-	areNamed bool // the calls belong to no datatype
+	areNamed bool // some of the calls belong to no datatype
 }
 
 // requestSearch is the state of one call of findRequests.
@@ -78,15 +78,18 @@ func (r *requestSearch) steps() []step {
 	case needsDatatype(r.Plan), layout.hasPeers() && !layout.hasBackend(): // that a datastore's health check succeeds is no verdict on it
 		return []step{r.findDatatype}
 	case r.choice.isApplication: // a server without any page may be a key-value store in front of another
-		return []step{r.findPages, r.findDatatype}
+		return []step{r.findPagesAndDatatype, r.findDatatype}
 	}
 	return []step{r.findDatatype, r.findPages}
 }
 
 // needsDatatype reports whether a plan has keys that mean nothing for named calls.
 func needsDatatype(p plans.Plan) bool {
-	isOfRequests := p.ResolvedWorkload != nil && p.ResolvedWorkload.Datatype == template.OnlyRequests
-	return p.Workload != "" && !isOfRequests || p.Promises != "" || p.EmptyIf != ""
+	return p.Workload != "" && !sendsOnlyRequests(p) || p.Promises != "" || p.EmptyIf != ""
+}
+
+func sendsOnlyRequests(p plans.Plan) bool {
+	return p.ResolvedWorkload != nil && p.ResolvedWorkload.Datatype == template.OnlyRequests
 }
 
 // apiTimeout is how long a server may take to serve a request, once it listens.
@@ -94,6 +97,11 @@ const apiTimeout = 15 * time.Second
 
 // findDatatype guesses requests that write a value and read it back.
 func (r *requestSearch) findDatatype(ctx context.Context) *requests {
+	return r.guessWhile(ctx, func() bool { return true })
+}
+
+// guessWhile repeats the guesses until the timeout, as long as a further attempt may succeed.
+func (r *requestSearch) guessWhile(ctx context.Context, maySucceed func() bool) *requests {
 	for deadline := time.Now().Add(apiTimeout); time.Now().Before(deadline) && harness.Wait(ctx, pollInterval); {
 		switch api, doubts, isFound := r.Find(ctx, r.nodes, discover.API{EmptyIf: r.Plan.EmptyIf}); {
 		case isFound && api == r.BuiltInAPI:
@@ -101,9 +109,44 @@ func (r *requestSearch) findDatatype(ctx context.Context) *requests {
 		case isFound:
 			keys := plans.Plan{Calls: api.Calls(), EmptyIf: api.EmptyIf, ElsewhereIf: cmp.Or(r.Plan.ElsewhereIf, api.ElsewhereIf)}
 			return &requests{keys: keys, doubts: doubts}
+		case !maySucceed():
+			return nil
 		}
 	}
 	return nil
+}
+
+// findPagesAndDatatype also guesses reads and writes, because pages alone check no data.
+func (r *requestSearch) findPagesAndDatatype(ctx context.Context) *requests {
+	pages := r.findPages(ctx)
+	if pages == nil || sendsOnlyRequests(r.Plan) {
+		return pages
+	}
+	return r.withDatatype(ctx, pages)
+}
+
+// withDatatype adds the guesses that a run would accept to the pages of an application. The pages stay, because a requirement may name them.
+func (r *requestSearch) withDatatype(ctx context.Context, pages *requests) *requests {
+	// The application is up, so another attempt is useful only if its writes seem to be waiting for a dependency.
+	guessed := r.guessWhile(ctx, func() bool { return r.WasUnavailable })
+	switch {
+	case guessed == nil:
+		pages.doubts = r.reasons()
+	case len(guessed.doubts) > 0: // a run would blame the application for requests that mean something else to it
+		pages.doubts = append(pages.doubts, "the guessed reads and writes are not used, because "+guessed.doubts[0])
+	case guessed.keys.Speaks != "" && !requiresSurvival(r.Plan): // templates would lose the other operations of the built-in API
+		return guessed
+	case guessed.keys.Speaks == "":
+		guessed.keys.Calls = slices.Concat(guessed.keys.Calls, pages.keys.Calls)
+		pages.keys = guessed.keys
+	}
+	return pages
+}
+
+// requiresSurvival reports whether a plan has a requirement that names a request.
+func requiresSurvival(p plans.Plan) bool {
+	needs, _ := harness.ParseNeeds(p.Require) // the error is reported when the plan becomes a test
+	return len(needs.Survivals) > 0
 }
 
 // findPages looks for health checks and the home page, for as long as the application seems to be starting.
