@@ -19,8 +19,14 @@ import (
 // maxExamples is how many cases the summary names for each kind of difference.
 const maxExamples = 3
 
+// The files that every kind of record has.
+const (
+	exitCodeFile = "exit-code"
+	identityFile = "failure-identity"
+)
+
 // firstKinds has the kinds of differences that matter most, in the order in which the summary lists them.
-var firstKinds = []string{"verdict", "exit-code", "failure-identity", "reason"}
+var firstKinds = []string{"verdict", exitCodeFile, identityFile, "reason"}
 
 // differences is the result of a comparison.
 type differences struct {

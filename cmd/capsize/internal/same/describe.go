@@ -10,18 +10,26 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
-// describer writes the cases of the record in the file path below the directory out.
+// describer writes the cases of the record at path below the directory out.
 type describer func(out, path string) error
 
-// describerOf returns the describer for a file, or nil if the file does not identify a record.
+// describerOf returns the describer for a file or a directory, or nil if it does not identify a record.
 func describerOf(path string) describer {
-	if filepath.Base(path) == store.RunFile {
+	switch name := filepath.Base(path); {
+	case name == store.RunFile:
 		return describeRun
+	case strings.HasSuffix(name, sampleSuffix):
+		return describeSample
+	case name == nightFile:
+		return describeNight
+	case len(runsIn(path)) > 1:
+		return describeSeries
 	}
 	return nil
 }

@@ -1,17 +1,43 @@
 package main
 
 import (
+	"hash/fnv"
+	"math/rand/v2"
+	"reflect"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// variant changes a record, so that rules fire that no stored run reaches.
-type variant struct {
-	name   string
-	change func(*harness.Recorded)
+// maxVariedOps keeps the variants to the small records, so that a pass takes seconds.
+const maxVariedOps = 600
+
+// maxEditedOps limits the records whose operations a random variant may edit. With many indeterminate operations, or without the order
+// in real time, a check can take exponential time.
+const maxEditedOps = 30
+
+// variantSizes says how many changes each variant of an ordinary record combines.
+var variantSizes = []int{1, 2, 3, 5, 8}
+
+// The records in these directories get more variants than others.
+const (
+	everyChangeDir  = "every-change"
+	everyPairDir    = "every-pair"   // the pairs show which of two rules takes precedence
+	applicationsDir = "applications" // their runs are too long for every change
+)
+
+var allChanges = slices.Concat(mainChanges, minorChanges, applicationChanges)
+
+// variant is a combination of changes.
+type variant []change
+
+func (v variant) name() string {
+	var names []string
+	for _, c := range v {
+		names = append(names, c.name)
+	}
+	return strings.Join(names, "+")
 }
 
 // of returns a changed copy of a record.
@@ -19,56 +45,68 @@ func (v variant) of(rec harness.Recorded) harness.Recorded {
 	rec.Events = slices.Clone(rec.Events)
 	rec.History.Pairs = slices.Clone(rec.History.Pairs)
 	rec.History.Strikes = slices.Clone(rec.History.Strikes)
-	v.change(&rec)
+	for _, c := range v {
+		c.apply(&rec)
+	}
 	return rec
 }
 
-var variants = []variant{
-	{"required", require("durable,recovers,available=99%,p99=5ms")},
-	{"killed", func(rec *harness.Recorded) { rec.Info.Status = "running" }},
-	{"catching-up", stillCatchingUp},
-	{"idle-faults", withoutEffects},
-	{"no-final-reads", without(func(p history.Pair) bool { return p.Final })},
-	{"silent-node", without(func(p history.Pair) bool { return p.Node == "n1" })},
-	{"node-killed", withEvent(harness.NodeKilled)},
-	{"disk-full", withEvent(harness.DiskFull)},
-	{"stalled", withEvent(harness.Stalled)},
-	{"unsimulated", withEvent(harness.Unsimulated)},
-	{"step-omitted", withEvent(harness.StepOmitted)},
-	{"members-unused", withEvent(harness.MembersUnused)},
-	{"log-unread", withEvent(harness.LogUnread)},
-	{"state-outside-disk", withEvent(harness.StateOutsideDisk)},
-}
-
-func require(text string) func(*harness.Recorded) {
-	needs, err := harness.ParseNeeds(text)
-	exitOnError(err)
-	return func(rec *harness.Recorded) { rec.Info.Require = needs }
-}
-
-func stillCatchingUp(rec *harness.Recorded) {
-	rec.Info.CatchingUp = true
-	rec.Info.Recovered = false
-}
-
-func withoutEffects(rec *harness.Recorded) {
-	for i := range rec.History.Strikes {
-		rec.History.Strikes[i].TookEffect = false
+func variantsOf(s subject) []variant {
+	switch {
+	case s.isIn(everyPairDir):
+		return slices.Concat(singles(allChanges), pairs(mainChanges))
+	case s.isIn(everyChangeDir):
+		return slices.Concat(singles(allChanges), someVariants(s))
+	case s.isIn(applicationsDir):
+		return slices.Concat(singles(applicationChanges), someVariants(s))
+	case len(s.rec.History.Pairs) <= maxVariedOps:
+		return someVariants(s)
 	}
+	return nil
 }
 
-func without(isDropped func(history.Pair) bool) func(*harness.Recorded) {
-	return func(rec *harness.Recorded) {
-		rec.History.Pairs = slices.DeleteFunc(rec.History.Pairs, isDropped)
+func singles(changes []change) []variant {
+	var variants []variant
+	for _, c := range changes {
+		variants = append(variants, variant{c})
 	}
+	return variants
 }
 
-func withEvent(kind harness.EventKind) func(*harness.Recorded) {
-	return func(rec *harness.Recorded) {
-		event := harness.Event{Kind: kind, At: time.Second, For: 2 * time.Second, Text: "the text of " + string(kind)}
-		if len(rec.Info.Nodes) > 0 {
-			event.Node = rec.Info.Nodes[0]
+func pairs(changes []change) []variant {
+	var variants []variant
+	for i, a := range changes {
+		for _, b := range changes[i+1:] {
+			variants = append(variants, variant{a, b})
 		}
-		rec.Events = append(rec.Events, event)
 	}
+	return variants
+}
+
+// someVariants chooses variants from the name of a record, so that adding a record does not change those of the others.
+func someVariants(s subject) []variant {
+	hash := fnv.New64a()
+	_, _ = hash.Write([]byte(s.name))
+	rng := rand.New(rand.NewPCG(hash.Sum64(), 0))
+
+	var variants []variant
+	for _, size := range variantSizes {
+		var v variant
+		for _, i := range rng.Perm(len(allChanges)) {
+			if len(v) < size && isAffordable(allChanges[i], s.rec) {
+				v = append(v, allChanges[i])
+			}
+		}
+		variants = append(variants, v)
+	}
+	return variants
+}
+
+// isAffordable reports whether a change cannot make the check of a record much slower.
+func isAffordable(c change, rec harness.Recorded) bool {
+	if len(rec.History.Pairs) <= maxEditedOps {
+		return true
+	}
+	changed := variant{c}.of(rec).History
+	return changed.Order == rec.History.Order && reflect.DeepEqual(changed.Pairs, rec.History.Pairs)
 }

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+var (
+	screen   = report.TextOptions{Program: "capsize"}
+	fullText = report.TextOptions{Program: "capsize", Full: true}
+)
+
+// maxCheckMS is far below a check's time limit, at which its result would depend on the speed of the host.
+const maxCheckMS = 60_000
+
+// judge returns the results for a record, without what depends on the speed of the host.
+func judge(ctx context.Context, s subject) harness.Results {
+	res := harness.Judge(ctx, s.rec, s.checker, harness.Budget{})
+	res.Dir = s.dir
+	for i := range res.Checks {
+		if res.Checks[i].DurationMS > maxCheckMS {
+			exitOnError(fmt.Errorf("checking %s or one of its variants took over a minute; shorten the record", s.name))
+		}
+		res.Checks[i].DurationMS = 0
+	}
+	return res
+}
+
+// describeResults returns the results, what other packages derive from them, and the reports that are text.
+func describeResults(res harness.Results) outputs {
+	files := outputs{}
+	files.addJSON(store.ResultsFile, res)
+	files.addf(exitCodeFile, "%d", report.OutcomeOf(res).Exit)
+	files.addJSON(identityFile, identitiesOf(res))
+	files.addJSON("summary", map[string]any{
+		"outcome":      report.OutcomeOf(res),
+		"brief":        report.Brief(res),
+		"short":        report.Short(res),
+		"met":          res.Met(),
+		"lacks power":  res.LacksPower(),
+		"observations": nights.ObservationsOf(res),
+		"fingerprint":  nights.FingerprintOf(res, ""),
+	})
+
+	in, err := report.Gather(res)
+	if err != nil {
+		files.addf("error", "%v", err)
+		return files
+	}
+	files.render("report.txt", func(w io.Writer) error { return report.Text(w, in, screen) })
+	files.render("report-full.txt", func(w io.Writer) error { return report.Text(w, in, fullText) })
+	files.render("report.md", func(w io.Writer) error { return report.Markdown(w, in) })
+	files.render("junit.xml", func(w io.Writer) error { return report.JUnit(w, in) })
+	return files
+}
+
+// describeInFull adds the reports that take too long to render for every variant.
+func describeInFull(res harness.Results) outputs {
+	files := describeResults(res)
+	in, err := report.Gather(res)
+	if err != nil {
+		return files // it has the error
+	}
+	meaning := func(anomaly string) string { return "the meaning of " + anomaly }
+	files.render("explain.txt", func(w io.Writer) error { return report.Explain(w, in, meaning, screen) })
+	files.render("report.html", func(w io.Writer) error { return report.HTML(w, in) })
+	return files
+}
+
+// identitiesOf returns the names by which a plan can accept the outcomes of a run.
+func identitiesOf(res harness.Results) []nights.Identity {
+	var identities []nights.Identity
+	for _, observation := range nights.ObservationsOf(res) {
+		identities = append(identities, observation.Identity)
+	}
+	return identities
+}

@@ -1,0 +1,21 @@
+# Repeat the operations and fault schedule of run 20270104T190439Z-raft-election-1s-register-once-xsrg with:
+# capsize run repro.yaml
+target: raft,election=1s
+workload: register-once
+nodes: 3
+concurrency: 3n
+rate: 20
+keys: 0
+time_limit: 26s
+op_timeout: 1s
+seed: 2
+fail_fast: false
+readers: true
+require: linearizable
+runtime: virtual
+schedule:
+- at: 12s
+  for: 8s
+  fault: partition:one
+  seed: 8385215701527044273
+program: EJevUNyNEmIm5g7hWrW_/m-DNVsnN6xG4zDoCuKtQ/M175dZgpk_hdxl2e2D9y/Sh7USv5tQUD78_ZdWi8R
