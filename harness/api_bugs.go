@@ -43,11 +43,5 @@ type Signature struct {
 	Error string
 }
 
-// BugReference names the [KnownBug] whose signature a finding matches.
-type BugReference struct {
-	Title string `json:"title"`
-	Page  string `json:"page"`
-}
-
 // CannotRestart returns the [Signature].Anomalies of a node that exits at every start.
 func CannotRestart() []string { return []string{"crash", "no recovery"} }

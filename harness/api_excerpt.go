@@ -27,15 +27,3 @@ func quoted(lines []string) string {
 		return r
 	}, strings.Join(short, "\n"))
 }
-
-// maxQuoted is how many bytes of a request or a response are kept.
-const maxQuoted = 200
-
-// oneLine shortens a text from a server, so that a sentence can quote it.
-func oneLine(text string) string {
-	text = strings.Join(strings.Fields(text), " ")
-	if len(text) > maxQuoted {
-		text = text[:maxQuoted] + "…"
-	}
-	return strings.ToValidUTF8(text, "")
-}

@@ -24,13 +24,6 @@ type Upgradable interface {
 	WithUpgrade(version string) (Target, error)
 }
 
-// Upgrade names the two versions of a server in a run.
-type Upgrade struct {
-	Role string `json:"role,omitempty"` // "" in a cluster without roles
-	From string `json:"from,omitempty"` // "" if only the running server can tell
-	To   string `json:"to"`
-}
-
 // Upgrader is implemented by nodes that can change to a newer version of their server.
 type Upgrader interface {
 	// NextVersion returns the version to which the node can be upgraded, or "" if there is none, and whether it has been.

@@ -170,14 +170,6 @@ type Prototype struct {
 	Node    Node
 }
 
-// The runtimes. Nodes are processes on this machine, containers, namespaces of Linux, or simulated in this process.
-const (
-	LocalRuntime     = "local"
-	ContainerRuntime = "containers"
-	NativeRuntime    = "native"
-	VirtualRuntime   = "virtual"
-)
-
 // Recommendation holds the defaults for `capsize run TARGET`. For a target with a planted bug, they find the bug.
 type Recommendation struct {
 	Workload    string        `json:"workload,omitempty"`
@@ -194,9 +186,6 @@ type Recommendation struct {
 	// too short a time limit.
 	Standard bool `json:"standard,omitempty"`
 }
-
-// maxNodes is the size of the largest cluster.
-const maxNodes = 1000
 
 // Env holds the settings for [Target].Start.
 type Env struct {

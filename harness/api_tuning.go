@@ -1,12 +1,8 @@
 package harness
 
 import (
-	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
-	"time"
 )
 
 // Setting is a tuning parameter: something about a cluster that can have other values than the default, such as the number of log
@@ -20,9 +16,6 @@ type Setting struct {
 	// AnyRuntime is set if the target applies the setting in every runtime, and not only in virtual time.
 	AnyRuntime bool
 }
-
-// Tuning has a value for each [Setting] that is not as usual, by name.
-type Tuning map[string]string
 
 // The settings of every simulated cluster.
 const (
@@ -57,46 +50,4 @@ func DrawTuning(rng *rand.Rand, settings []Setting, all bool) Tuning {
 		}
 	}
 	return drawn
-}
-
-// ParseTuning reads what [Tuning.String] returns: disks=5ms,links=20ms or none.
-func ParseTuning(text string) (Tuning, error) {
-	t := Tuning{}
-	if strings.TrimSpace(text) == noTuning {
-		return t, nil
-	}
-	for part := range strings.SplitSeq(text, ",") {
-		name, value, ok := strings.Cut(strings.TrimSpace(part), "=")
-		if _, twice := t[name]; !ok || twice {
-			return nil, fmt.Errorf("invalid tuning %q: expected none, or NAME=VALUE pairs with distinct names, such as disks=5ms,links=20ms", text)
-		}
-		t[name] = value
-	}
-	return t, nil
-}
-
-const noTuning = "none"
-
-func (t Tuning) String() string {
-	if len(t) == 0 {
-		return noTuning
-	}
-	var parts []string
-	for _, name := range slices.Sorted(maps.Keys(t)) {
-		parts = append(parts, name+"="+t[name])
-	}
-	return strings.Join(parts, ",")
-}
-
-// Time returns the value of a setting that is a time, or 0 if it is as usual.
-func (t Tuning) Time(name string) (time.Duration, error) {
-	text, given := t[name]
-	if !given {
-		return 0, nil
-	}
-	value, err := time.ParseDuration(text)
-	if err != nil {
-		return 0, fmt.Errorf("invalid value %q for tuning parameter %s: must be a duration, such as 5ms", text, name)
-	}
-	return value, nil
 }

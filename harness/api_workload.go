@@ -145,7 +145,7 @@ func (w Workload) Checks(g Guarantee) bool {
 	if g == Causal && Causality(w.Checker) != nil {
 		return true
 	}
-	return g == Nothing || g.operational() || w.Checker != nil && w.Checker.Guarantee().Includes(g)
+	return g == Nothing || isOperational(g) || w.Checker != nil && w.Checker.Guarantee().Includes(g)
 }
 
 // CannotCheck says that a workload does not check a guarantee, after its name: "cannot check serializable".

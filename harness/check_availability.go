@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -26,23 +27,6 @@ const (
 	recoveryStep   = 100 * time.Millisecond
 	recoveryLimit  = 10 * time.Minute // a later recovery is not seen
 )
-
-// Answer is what a client had at some time.
-type Answer uint8
-
-// The answers of [Results.ClientTime].
-const (
-	NoAnswer Answer = iota
-	RightAnswer
-	WrongAnswer // or that of an acknowledged write that was lost
-)
-
-// Span is a part of a client's time, and the call that it belongs to.
-type Span struct {
-	From, To time.Duration
-	Answer   Answer
-	Call     *history.Pair
-}
 
 // ClientTime divides the time of the clients among their calls, in no order. A call owns the time until the next call of
 // its client, and the last one the time until the load ends. A client is a process number modulo the number of clients;
@@ -203,7 +187,7 @@ func (o *outage) othersWrite() *float64 {
 	if len(o.written) == 0 || o.to-last > max(longest, recoveredFor) {
 		return nil
 	}
-	return new(milliseconds(longest))
+	return new(millis.Of(longest))
 }
 
 // recovery returns how long the cluster took to recover. normal is the share without an answer before the first fault.
@@ -224,9 +208,9 @@ func (o *outage) recovery(normal float64, nodes map[string]bool) Recovery {
 		silent := sum(o.after[i : i+steps]...).share(NoAnswer)
 		switch {
 		case silent != nil && *silent > normal+recoveredSlack:
-			r.UnrecoveredMS = milliseconds(after + recoveryStep)
+			r.UnrecoveredMS = millis.Of(after + recoveryStep)
 		case all < after+recoveryStep:
-			return Recovery{RecoveryMS: new(milliseconds(after))}
+			return Recovery{RecoveryMS: new(millis.Of(after))}
 		}
 	}
 	return r
@@ -280,8 +264,8 @@ func (res *Results) measure(h history.History, info RunInfo) (normal *float64) {
 	return normal
 }
 
-// least returns how long the recovery took at least, in milliseconds.
-func (r Recovery) least() float64 {
+// leastRecovery returns how long the recovery took at least, in milliseconds.
+func leastRecovery(r Recovery) float64 {
 	if r.RecoveryMS != nil {
 		return *r.RecoveryMS
 	}
@@ -292,7 +276,7 @@ func (r Recovery) least() float64 {
 // follow each other too soon.
 func longer(a, b Recovery) Recovery {
 	switch {
-	case b.RecoveryMS == nil && b.UnrecoveredMS < milliseconds(recoveredFor), a.least() > b.least():
+	case b.RecoveryMS == nil && b.UnrecoveredMS < millis.Of(recoveredFor), leastRecovery(a) > leastRecovery(b):
 		return a
 	}
 	return b
@@ -326,11 +310,11 @@ func (res *Results) missed() []string {
 	if need.Available > 0 && res.Available != nil && *res.Available < need.Available {
 		missed = append(missed, Needs{Available: need.Available}.String())
 	}
-	slow := func(f FaultResult) bool { return f.least() > milliseconds(need.Recovery) }
+	slow := func(f FaultResult) bool { return leastRecovery(f.Recovery) > millis.Of(need.Recovery) }
 	if need.Recovery > 0 && slices.ContainsFunc(res.Faults, slow) {
 		missed = append(missed, Needs{Recovery: need.Recovery}.String())
 	}
-	if need.P99 > 0 && res.P99 > milliseconds(need.P99) {
+	if need.P99 > 0 && res.P99 > millis.Of(need.P99) {
 		missed = append(missed, Needs{P99: need.P99}.String())
 	}
 	return missed
@@ -338,9 +322,11 @@ func (res *Results) missed() []string {
 
 // unmeasured says which required figure the run could not measure, or returns "".
 func (res *Results) unmeasured() string {
-	known := func(f FaultResult) bool { return f.RecoveryMS != nil || f.least() > milliseconds(res.Require.Recovery) }
+	known := func(f FaultResult) bool {
+		return f.RecoveryMS != nil || leastRecovery(f.Recovery) > millis.Of(res.Require.Recovery)
+	}
 	switch need := res.Require; {
-	case need.figures() && res.UnreliableTiming != "":
+	case need.HasMetrics() && res.UnreliableTiming != "":
 		return fmt.Sprintf("the requirement %s could not be checked: %s", need, res.UnreliableTiming)
 	case need.Available > 0 && res.Available == nil:
 		return fmt.Sprintf("the requirement %s could not be checked, because availability was not measured",

@@ -35,7 +35,7 @@ func (res *Results) RecognizeBugs(target Target, folder store.Folder) {
 	for i := range res.Findings {
 		f := &res.Findings[i]
 		for _, bug := range bugs {
-			if f.held() && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
+			if isViolation(f) && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
 				f.KnownBug = BugReference{Title: bug.Title, Page: bug.Page}
 				break
 			}

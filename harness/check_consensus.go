@@ -3,6 +3,8 @@ package harness
 import (
 	"fmt"
 	"slices"
+
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 )
 
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
@@ -65,7 +67,7 @@ func consensus(rec Recorded) []Finding {
 func between(rec Recorded, first, second Event, f Finding) Finding {
 	f.Count, f.Impossible, f.Ops, f.Faults = 1, -1, []OpResult{}, []int{}
 	f.At = second.At
-	f.during(rec.History.Strikes, first.At, second.At)
+	f.Faults = checking.FaultsDuring(rec.History.Strikes, first.At, second.At)
 	return f
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
 func (res *Results) count(h history.History) {
@@ -27,18 +28,18 @@ func (res *Results) count(h history.History) {
 
 func (res *Results) countOperation(p *history.Pair) {
 	kind := res.Kinds[p.F]
-	kind.add(p)
+	countOperation(&kind, p)
 	res.Kinds[p.F] = kind
-	res.Ops.add(p)
+	countOperation(&res.Ops, p)
 }
 
-func (c *OpCounts) add(p *history.Pair) {
+func countOperation(c *OpCounts, p *history.Pair) {
 	c.Total++
-	c.end(p.Outcome, p.Hung, p.ConditionFailed, p.Aborted, p.Abandoned)
+	countOutcome(c, p.Outcome, p.Hung, p.ConditionFailed, p.Aborted, p.Abandoned)
 }
 
-// end counts the outcome of an operation.
-func (c *OpCounts) end(outcome history.Type, hung, conditionFailed, aborted, abandoned bool) {
+// countOutcome counts the outcome of an operation.
+func countOutcome(c *OpCounts, outcome history.Type, hung, conditionFailed, aborted, abandoned bool) {
 	switch outcome {
 	case history.OK:
 		c.OK++
@@ -71,14 +72,14 @@ func faultResults(h history.History) []FaultResult {
 		f := FaultResult{
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
-			StartMS: milliseconds(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
+			StartMS: millis.Of(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
 			OpsOverlapping: exposed[i].concurrentOps, Sites: s.Sites, Event: s.Event, Effects: s.Effects,
 		}
 		if why := exposed[i].unmetPrerequisite(s); s.TookEffect && why != "" {
 			f.Evidence += " The fault does not count as tested: " + why + "."
 		}
 		if s.End > 0 {
-			f.EndMS = new(milliseconds(cmp.Or(s.Heal, s.End)))
+			f.EndMS = new(millis.Of(cmp.Or(s.Heal, s.End)))
 		}
 		results = append(results, f)
 	}

@@ -89,7 +89,7 @@ func (c *coverer) everyNode() {
 		}
 	}
 	if len(silent) > 0 {
-		c.rule(rulename.EveryNode, false, "no operation succeeded %s", c.rec.Info.endpoint(Listed(silent, 9)).On())
+		c.rule(rulename.EveryNode, false, "no operation succeeded %s", endpointOf(c.rec.Info, Listed(silent, 9)).On())
 		return
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/internal/crash"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
@@ -50,17 +51,17 @@ func staysDown(e Event, all []Event) bool {
 }
 
 // isCrash reports whether an event is a death that was observed.
-func (e Event) isCrash() bool { return e.Kind == NodeCrashed || e.Kind == ChildCrashed }
+func isCrash(e Event) bool { return e.Kind == NodeCrashed || e.Kind == ChildCrashed }
 
 // showsFailure reports whether an event is a crash, or quotes a failure in its full form. Earlier releases also
 // recorded lines that only resembled a failure.
-func (e Event) showsFailure() bool {
-	return e.isCrash() || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
+func showsFailure(e Event) bool {
+	return isCrash(e) || e.Kind == NodeLogged && nodelog.KindOf(e.Log) != nodelog.NoFailure
 }
 
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
 func isFailure(e Event, rec Recorded) bool {
-	if !e.showsFailure() {
+	if !showsFailure(e) {
 		return false
 	}
 	if isBeforeLoad(e, rec) && !isStartupFailure(e, rec.Info) {
@@ -110,7 +111,7 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 		when := "before the load"
 		if !isBeforeLoad(e, rec) {
 			when = "at " + At(e.At) + afterUpgrade(e, rec)
-			f.during(rec.History.Strikes, e.At, e.At)
+			f.Faults = checking.FaultsDuring(rec.History.Strikes, e.At, e.At)
 		}
 		f.Name = "crash"
 		f.At = e.At
@@ -128,7 +129,7 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 		f.At = e.At
 		f.Summary = fmt.Sprintf("%s crashed at %s%s: %s", e.Node, At(e.At), afterUpgrade(e, rec), cause)
 		f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, At(e.At), e.Text)
-		f.during(rec.History.Strikes, e.At, e.At)
+		f.Faults = checking.FaultsDuring(rec.History.Strikes, e.At, e.At)
 	default:
 		f.Name = "failure in a log"
 		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
@@ -136,7 +137,7 @@ func crashFinding(cause string, events []Event, rec Recorded) Finding {
 		if e.At >= 0 && e.At < rec.History.Duration() {
 			f.At = e.At
 			f.Explanation = fmt.Sprintf("The process on %s reported the failure at %s.", e.Node, At(e.At))
-			f.during(rec.History.Strikes, e.At, e.At)
+			f.Faults = checking.FaultsDuring(rec.History.Strikes, e.At, e.At)
 		}
 	}
 

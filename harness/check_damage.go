@@ -240,7 +240,7 @@ func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdi
 // none is stated, it is the strongest that was checked.
 func (res *Results) standard() (guarantees []Guarantee, stated bool) {
 	guarantees = slices.DeleteFunc(slices.Concat(res.Promises, res.Require.Guarantees), func(g Guarantee) bool {
-		return g == Nothing || g == DetectsDamage || g.operational()
+		return g == Nothing || g == DetectsDamage || isOperational(g)
 	})
 	if len(guarantees) == 0 {
 		return []Guarantee{res.Checks[0].Guarantee}, false
@@ -315,7 +315,7 @@ func (d damage) notes(events []Event) []string {
 	return notes
 }
 
-func (d damage) causedExit(e Event) bool { return e.isCrash() && d.hadHit(e.Node, e.At) }
+func (d damage) causedExit(e Event) bool { return isCrash(e) && d.hadHit(e.Node, e.At) }
 
 // withoutDamagedEvents returns the record without what nodes reported after they were damaged.
 func withoutDamagedEvents(rec Recorded) Recorded {

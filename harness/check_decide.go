@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // decide combines the findings, the checks and the coverage into the verdict. A broken promise counts whatever else
@@ -16,7 +18,7 @@ func (res *Results) decide() {
 	res.Vacuous = false
 	res.Inconclusive = ""
 	missing := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
-	open := cmp.Or(res.Accounting.doubt(), res.pagination(), res.undecided(), res.unmeasured(), res.Unmeasured)
+	open := cmp.Or(accountingDoubt(&res.Accounting), res.pagination(), res.undecided(), res.unmeasured(), res.Unmeasured)
 	switch {
 	case broken:
 		res.Verdict, res.Reason = Invalid, res.broken(res.Findings[0])
@@ -27,11 +29,11 @@ func (res *Results) decide() {
 	case res.Unfinished:
 		res.Verdict = Unknown
 		res.Reason = fmt.Sprintf("the run was killed or is still in progress; no violation was found in the "+
-			"%s recorded so far", HowLong(duration(res.DurationMS)))
+			"%s recorded so far", HowLong(millis.Duration(res.DurationMS)))
 	case res.Interrupted:
 		res.Verdict = Unknown
 		res.Reason = fmt.Sprintf("the run was interrupted after %s; no violation was found up to that point",
-			HowLong(duration(res.DurationMS)))
+			HowLong(millis.Duration(res.DurationMS)))
 	case res.invariantDoubt() != "":
 		res.Verdict, res.Reason = Unknown, res.invariantDoubt()
 		res.Vacuous = true
@@ -43,7 +45,7 @@ func (res *Results) decide() {
 		res.Verdict, res.Reason = Allowed, res.allowed(res.Findings[0])
 	default:
 		decided := slices.IndexFunc(res.Checks, func(c Check) bool { return c.Verdict == Valid })
-		res.Verdict, res.Reason = Valid, res.Accounting.qualify(res.Checks[max(decided, 0)].Reason)
+		res.Verdict, res.Reason = Valid, qualify(&res.Accounting, res.Checks[max(decided, 0)].Reason)
 	}
 	if res.Verdict == Unknown && res.findingStandsAlone() {
 		res.keepFinding()
@@ -117,26 +119,26 @@ func (res *Results) holdTo() bool {
 		if f.Erased {
 			continue
 		}
-		f.Promised = f.Guarantee == "" || f.Guarantee.operational() || f.Excluded == nil && f.Breaks(res.Promises) != ""
-		f.Required = f.Breaks(res.Require.violable()) != ""
+		f.Promised = f.Guarantee == "" || isOperational(f.Guarantee) || f.Excluded == nil && f.Breaks(res.Promises) != ""
+		f.Required = f.Breaks(res.Require.Violable()) != ""
 	}
 
-	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return cmp.Or(a.class()-b.class(), a.Rank-b.Rank) })
+	slices.SortStableFunc(res.Findings, func(a, b Finding) int { return cmp.Or(classOf(&a)-classOf(&b), a.Rank-b.Rank) })
 	for i := range res.Findings {
 		res.Findings[i].Rank = i
 	}
 	if res.Recorded.isRun() {
 		slices.SortStableFunc(res.Findings, func(a, b Finding) int {
-			return cmp.Or(a.class()-b.class(), cmp.Compare(cmp.Or(a.At, never), cmp.Or(b.At, never)))
+			return cmp.Or(classOf(&a)-classOf(&b), cmp.Compare(cmp.Or(a.At, never), cmp.Or(b.At, never)))
 		})
 	}
-	return len(res.Findings) > 0 && res.Findings[0].held()
+	return len(res.Findings) > 0 && isViolation(&res.Findings[0])
 }
 
-// class sorts findings: first what breaks a promise or a requirement, and of that, lost data.
-func (f *Finding) class() int {
+// classOf sorts findings: first what breaks a promise or a requirement, and of that, lost data.
+func classOf(f *Finding) int {
 	class := 0
-	if !f.held() {
+	if !isViolation(f) {
 		class = 2
 	}
 	if f.Guarantee != Durable {
@@ -145,17 +147,8 @@ func (f *Finding) class() int {
 	return class
 }
 
-// held reports whether the finding breaks a promise or a requirement.
-func (f *Finding) held() bool { return f.Promised || f.Required }
-
-// Breaks returns the first of the guarantees that the finding breaks, or "".
-func (f *Finding) Breaks(all []Guarantee) Guarantee {
-	a := Anomaly{Guarantee: f.Guarantee, Also: f.Also}
-	if i := slices.IndexFunc(all, a.Breaks); i >= 0 {
-		return all[i]
-	}
-	return ""
-}
+// isViolation reports whether the finding breaks a promise or a requirement.
+func isViolation(f *Finding) bool { return f.Promised || f.Required }
 
 // undecided says what could not be decided of the guarantees that the history is held to, or returns "".
 func (res *Results) undecided() string {
@@ -200,12 +193,12 @@ func (res *Results) checked(g Guarantee) bool {
 // broken returns the reason for an invalid verdict.
 func (res *Results) broken(f Finding) string {
 	switch {
-	case f.Guarantee == "" || f.Guarantee.operational():
+	case f.Guarantee == "" || isOperational(f.Guarantee):
 		return f.Summary
 	case res.Target == "" && !f.Required:
 		return fmt.Sprintf("%s, which violates the %s guarantee", f.Summary, f.Breaks(res.Promises))
 	case f.Required:
-		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.violable()))
+		return fmt.Sprintf("%s, which violates the %s requirement", f.Summary, f.Breaks(res.Require.Violable()))
 	case res.ByDefault:
 		return fmt.Sprintf("%s, which violates %s, the guarantee assumed for %s by default", f.Summary, f.Breaks(res.Promises), res.Target)
 	}
@@ -226,7 +219,7 @@ func (res *Results) allowed(f Finding) string {
 	case slices.Contains(res.Promises, Nothing):
 		return fmt.Sprintf("%s, but %s makes no promise about its data", f.Summary, res.Target)
 	}
-	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(words(res.Promises), ", "))
+	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(prose.Words(res.Promises), ", "))
 }
 
 // isMajority reports whether some nodes are more than half of all. With roles, the nodes of each role count by themselves, because a
@@ -253,7 +246,7 @@ func (res *Results) BrokenPromise(f Finding) Guarantee {
 }
 
 // narrowedTo makes an inconclusive check valid, if it has verified all of its guarantees that are promised or required.
-func (c Check) narrowedTo(info RunInfo) Check {
+func narrowedTo(c Check, info RunInfo) Check {
 	held := slices.DeleteFunc(slices.Concat(info.Promises, info.Require.Guarantees), func(g Guarantee) bool { return !c.Guarantee.Includes(g) })
 	isOpen := func(g Guarantee) bool { return c.Weaker[g] != Valid }
 	// Without promises, the check's own guarantee is promised. Without WhyUnknown, the doubt may concern the whole history.
@@ -264,7 +257,7 @@ func (c Check) narrowedTo(info RunInfo) Check {
 	slices.Sort(held)
 	held = slices.Compact(held)
 	c.Reason = fmt.Sprintf("the history of %s satisfies %s; the check for %s was inconclusive: %s",
-		Counted(c.Ops, "operation"), strings.Join(words(held), ", "), c.Guarantee, c.Reason)
+		Counted(c.Ops, "operation"), strings.Join(prose.Words(held), ", "), c.Guarantee, c.Reason)
 	c.Verdict = Valid
 	c.Guarantee = held[0]
 	return c

@@ -177,3 +177,13 @@ func TestObservableIsSaidInWords(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokenPromiseNamesTheOptions(t *testing.T) {
+	if got := (&Results{Target: "db"}).promiseText(Durable); got != "db promises durable" {
+		t.Errorf("without options: %s", got)
+	}
+	got := (&Results{Target: "db,fsync=off"}).promiseText(Durable)
+	if !strings.HasPrefix(got, "db promises durable, unless") || !strings.Contains(got, "fsync=off") {
+		t.Errorf("with an option: %s", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -67,7 +68,7 @@ func (res *Results) judgeDelays(rec Recorded, checker Checker) {
 	}
 	if promises := eventualPromises(checker); len(rec.Info.Promises) == 0 && promises != nil {
 		res.Notes = append(res.Notes, res.advise("by default, a read must show every write that was acknowledged before it; if a cache, "+
-			`a replica or a background worker is meant to be behind for a while, set "%s"`, remedy.Set("promises", strings.Join(words(promises), ","))))
+			`a replica or a background worker is meant to be behind for a while, set "%s"`, remedy.Set("promises", strings.Join(prose.Words(promises), ","))))
 	}
 	if main.Weaker[Durable] == Valid && rec.Info.FinalStart > 0 && res.undecided() == "" {
 		res.allowDelays(isDelay)

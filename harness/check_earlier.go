@@ -169,8 +169,3 @@ func withActions(events []Event) []Event {
 	}
 	return events
 }
-
-// isEarlierGoTest recognizes a run of a Go test by its command, for the releases that did not record the test.
-func isEarlierGoTest(info RunInfo) bool {
-	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
-}

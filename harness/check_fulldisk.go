@@ -30,7 +30,7 @@ func logsNoSpace(e Event, strikes []history.Strike) bool {
 // outOfSpace reports whether an event is the failure of a process whose disk was too small. That says nothing about the
 // system. It excuses neither a data race nor a failed assertion.
 func outOfSpace(e Event, rec Recorded) bool {
-	if !e.showsFailure() || nodelog.Unsound(e.Log) {
+	if !showsFailure(e) || nodelog.Unsound(e.Log) {
 		return false
 	}
 	return logsNoSpace(e, rec.History.Strikes) || slices.ContainsFunc(rec.Events, func(full Event) bool {

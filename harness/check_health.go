@@ -72,7 +72,7 @@ func (a assessment) symptom(timeout time.Duration) string {
 	}
 
 	last := failures[len(failures)-1]
-	outcome := failureOf(last, timeout).outcome()
+	outcome := describeOutcome(failureOf(last, timeout))
 	if last.Pending {
 		outcome = "did not finish within " + HowLong(timeout)
 	}

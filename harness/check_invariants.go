@@ -2,7 +2,6 @@ package harness
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -14,7 +13,7 @@ func (res *Results) judgeInvariants(rec Recorded) {
 	res.Invariants = rec.Info.Invariants
 	for _, result := range res.Invariants {
 		if result.Verdict == Invalid {
-			res.Findings = append(res.Findings, result.finding(rec))
+			res.Findings = append(res.Findings, invariantFinding(result, rec))
 		}
 	}
 	if doubt := res.invariantDoubt(); doubt != "" {
@@ -36,24 +35,8 @@ func (res *Results) invariantDoubt() (doubt string) {
 	return doubt
 }
 
-// String describes the result in a sentence without a full stop.
-func (r InvariantResult) String() string {
-	subject := `the check "` + r.Name + `" `
-	switch {
-	case r.Verdict == Valid:
-		return subject + "passed"
-	case r.Verdict != Invalid:
-		return subject + cmp.Or(r.Reason, "was not decided, because the run ended early")
-	case r.Failure == nil:
-		return subject + "failed"
-	case r.Failure.RowCount > 0:
-		return fmt.Sprintf("%sfailed with %s on %s", subject, Counted(r.Failure.RowCount, "row"), r.Failure.Node)
-	}
-	return fmt.Sprintf("%sfailed with exit code %d on %s", subject, r.Failure.ExitCode, r.Failure.Node)
-}
-
-// finding has no guarantee, because a user's own rule always applies.
-func (r InvariantResult) finding(rec Recorded) Finding {
+// invariantFinding has no guarantee, because a user's own rule always applies.
+func invariantFinding(r InvariantResult, rec Recorded) Finding {
 	stillFailed := "still failed " + HowLong(r.Waited) + " after the load."
 	explanation := "The check " + stillFailed
 	switch {

@@ -6,17 +6,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
-
-// JournalReplay says whether a finding after a simulated power loss also occurs on a disk on which any fsync makes earlier directory
-// changes durable, as with the tuning parameter journal=ordered.
-type JournalReplay struct {
-	Finding string `json:"finding"` // its name
-	// Outcome is "remains", "disappears", "inconclusive", or "skipped" if the run was not replayed.
-	Outcome string `json:"outcome"`
-}
 
 // noteJournal says whether the first finding after a simulated power loss depends on the disk's journal.
 func (res *Results) noteJournal(rec Recorded) {
@@ -26,7 +19,7 @@ func (res *Results) noteJournal(rec Recorded) {
 		return
 	}
 	mayFollow := func(f Finding) bool {
-		returnsLater := func(op OpResult) bool { return op.ReturnMS == nil || duration(*op.ReturnMS) >= powerLoss }
+		returnsLater := func(op OpResult) bool { return op.ReturnMS == nil || millis.Duration(*op.ReturnMS) >= powerLoss }
 		return !f.Erased && (len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, returnsLater))
 	}
 	first := slices.IndexFunc(res.Findings, mayFollow)

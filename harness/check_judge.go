@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
 // Judge decides from what was recorded alone. It always returns results; a checker that fails or panics makes the
@@ -19,7 +21,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	if rec.Info.Accesses == nil {
 		rec.Info.Accesses = AccessesOf(checker)
 	}
-	rec.History = rec.Info.annotate(rec.History)
+	rec.History = annotate(rec.Info, rec.History)
 	rec.History.Strikes = discountOutOfReach(rec)
 
 	res := newResults(rec)
@@ -40,7 +42,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 	// 2. Find the anomalies in the history, and mark those that a permitted loss or a damaged node explains.
 	data := rec.withoutRequests()
 	verdict := res.runChecks(ctx, data, checker, budget)
-	res.account(data, res.Checks[0], verdict.Ledger)
+	res.account(data, res.Checks[0], verdict.Ledger.Entries())
 	res.accountForRequests(rec)
 	counting.Wait()
 	res.Coverage = slices.Insert(rules, 0, res.Coverage...)
@@ -100,7 +102,7 @@ func newResults(rec Recorded) Results {
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
 		Error: info.Error, ErrorParts: info.ErrorParts, Nodes: append([]string{}, info.Nodes...), Repro: info.Repro, Notes: h.Notes,
-		DurationMS: milliseconds(h.Duration()), Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
+		DurationMS: millis.Of(h.Duration()), Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
 	}
 }
 
@@ -116,7 +118,7 @@ func (res *Results) noteInterruption(ctx context.Context) {
 func (res *Results) noteEvents(rec Recorded) {
 	for _, e := range rec.Events {
 		if e.Kind == Noticed {
-			res.Notes = append(res.Notes, e.note())
+			res.Notes = append(res.Notes, eventNote(e))
 		}
 		if e.AdviceParts != nil {
 			res.advise("%s", *e.AdviceParts)
@@ -140,7 +142,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 	check, verdict := mainCheck(ctx, rec, checker, budget)
 	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
 	maps.Copy(res.Phrases, verdict.Phrases)
-	res.add(check.narrowedTo(rec.Info), verdict.Anomalies, rec.History.Strikes)
+	res.add(narrowedTo(check, rec.Info), verdict.Anomalies, rec.History.Strikes)
 	if mustConverge(rec.Info, checker) && !onlyConverges(checker) {
 		res.judgeConvergence(ctx, rec, checker, budget)
 	}
@@ -175,12 +177,6 @@ func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget
 	return checkRecordedOrder(ctx, checker, h, budget, rec.Info.Require.Guarantees)
 }
 
-// defaultCheck is the time limit of a check.
-const defaultCheck = 2 * time.Minute
-
-// abandonAfter is how long a checker may go on after its time limit.
-const abandonAfter = 30 * time.Second
-
 // runChecker makes one check within its budget, which the checker finds with [BudgetOf]. A checker that fails, panics
 // or ignores its time limit makes the verdict unknown.
 func runChecker(ctx context.Context, checker Checker, h history.History, budget Budget) (Check, Verdict) {
@@ -191,13 +187,13 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 		return Check{Name: checker.Name(), Guarantee: checker.Guarantee(), Reason: "the history was not checked: " + h.Unclear}, Verdict{}
 	}
 	ctx = WithBudget(ctx, budget)
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(budget.Time, defaultCheck))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(budget.Time, checking.DefaultTimeout))
 	defer cancel()
 	began := time.Now()
-	verdict, err := contain.Call(ctx, abandonAfter, func(ctx context.Context) (Verdict, error) {
+	verdict, err := contain.Call(ctx, checking.AbandonAfter, func(ctx context.Context) (Verdict, error) {
 		return checker.Check(ctx, h)
 	})
-	check := Check{Name: checker.Name(), Guarantee: checker.Guarantee(), DurationMS: milliseconds(time.Since(began))}
+	check := Check{Name: checker.Name(), Guarantee: checker.Guarantee(), DurationMS: millis.Of(time.Since(began))}
 	if err != nil {
 		check.Reason = "the checker failed: " + err.Error()
 		return check, Verdict{}
@@ -212,7 +208,7 @@ func runChecker(ctx context.Context, checker Checker, h history.History, budget 
 	if check.Verdict == Unknown && check.Reason == "" {
 		check.Reason = "the checker reached no verdict and gave no reason"
 	}
-	if !verdict.Ledger.isFor(h) {
+	if !verdict.Ledger.Entries().IsFor(h) {
 		verdict.Ledger = nil
 	}
 	verdict.Anomalies = complete(verdict)
@@ -230,4 +226,9 @@ func complete(v Verdict) []Anomaly {
 		}
 	}
 	return v.Anomalies
+}
+
+// withNeeded returns a context in which only some guarantees are promised or required.
+func withNeeded(ctx context.Context, needed []Guarantee) context.Context {
+	return context.WithValue(ctx, checking.NeededKey{}, needed)
 }

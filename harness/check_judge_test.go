@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
 func checked(check func(context.Context, history.History) (Verdict, error)) Checker {
@@ -57,13 +59,13 @@ func TestACheckerThatIsDeafToItsDeadlineIsLeftBehind(t *testing.T) {
 		})
 		began := time.Now()
 		res := Judge(t.Context(), Recorded{}, deaf, Budget{Time: time.Minute})
-		if took := time.Since(began); took != time.Minute+abandonAfter || res.Verdict != Unknown ||
-			!strings.Contains(res.Reason, "abandoned") || res.Checks[0].DurationMS != milliseconds(took) {
+		if took := time.Since(began); took != time.Minute+checking.AbandonAfter || res.Verdict != Unknown ||
+			!strings.Contains(res.Reason, "abandoned") || res.Checks[0].DurationMS != millis.Of(took) {
 			t.Errorf("after %s: %s, %q", took, res.Verdict, res.Reason)
 		}
 		late := checked(func(ctx context.Context, _ history.History) (Verdict, error) {
 			<-ctx.Done()
-			time.Sleep(abandonAfter / 2)
+			time.Sleep(checking.AbandonAfter / 2)
 			return Verdict{Reason: "decided half"}, nil
 		})
 		if res := Judge(t.Context(), Recorded{}, late, Budget{Time: time.Minute}); res.Reason != "decided half" {
@@ -85,8 +87,8 @@ func TestTheBudgetReachesTheChecker(t *testing.T) {
 		for _, c := range []struct {
 			given Budget
 			limit time.Duration
-		}{{Budget{Time: time.Hour, Memory: 77}, time.Hour}, {Budget{Memory: 77}, defaultCheck}, {Budget{},
-			defaultCheck}} {
+		}{{Budget{Time: time.Hour, Memory: 77}, time.Hour}, {Budget{Memory: 77}, checking.DefaultTimeout}, {Budget{},
+			checking.DefaultTimeout}} {
 			Judge(t.Context(), Recorded{}, look, c.given)
 			if got != c.given || limit != c.limit {
 				t.Errorf("gave %+v, the checker got %+v and %s", c.given, got, limit)

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // byProcessOrder has the strongest guarantees that need no real-time order, only the order of each process.
@@ -27,7 +29,7 @@ func checkRecordedOrder(ctx context.Context, checker Checker, h history.History,
 	if h.Order == history.RealTime {
 		return runChecker(ctx, checker, h, budget)
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(budget.Time, defaultCheck))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(budget.Time, checking.DefaultTimeout))
 	defer cancel()
 
 	check, verdict := runChecker(ctx, checker, h, budget)
@@ -284,7 +286,7 @@ func (c *partialCheck) result() Check {
 			noun = "guarantees"
 		}
 		check.Reason = fmt.Sprintf("the history of %s satisfies the %s %s", Counted(check.Ops, "operation"),
-			strings.Join(words(shown), " and "), noun)
+			strings.Join(prose.Words(shown), " and "), noun)
 	}
 	if !slices.Contains(shown, check.Guarantee) {
 		check.Reason += fmt.Sprintf("; the file does not record enough ordering to check the %s guarantee", check.Guarantee)

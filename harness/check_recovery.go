@@ -110,7 +110,7 @@ func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
 	if o.Writes {
 		operation = "write"
 	}
-	endpoint := rec.Info.endpoint(o.Node)
+	endpoint := endpointOf(rec.Info, o.Node)
 	subject := endpoint.Did("still served no " + operation + "s")
 	if o.everywhere {
 		subject = operation + "s still failed"
@@ -122,7 +122,7 @@ func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
 	}
 	l.finding = Finding{
 		Name: noRecovery, Count: o.Failures,
-		Summary:     fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), o.LastFailure.describe(endpoint)),
+		Summary:     fmt.Sprintf("%s %s: %s", subject, howLate(rec, o.LastFailure.End), describeFailure(o.LastFailure, endpoint)),
 		Explanation: explainOutage(o, endpoint, operation),
 	}
 	return l
@@ -156,7 +156,7 @@ func unreadLapse(rec Recorded, unread []*keyReads) lapse {
 	}
 	l.finding = Finding{
 		Name: "unreadable key", Key: first.lastFailure.Key, Count: len(unread),
-		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), failure.describe(first.lastFailure.Endpoint())),
+		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), describeFailure(failure, first.lastFailure.Endpoint())),
 		Explanation: fmt.Sprintf("The cluster serves other requests, but %s of %s failed, so its acknowledged writes may be lost.",
 			Counted(first.failures, "final read"), first.name()),
 	}
@@ -172,17 +172,17 @@ func howLate(rec Recorded, at time.Duration) string {
 	return HowLong(at-healed) + " after the last fault healed"
 }
 
-// describe returns a clause with the operation, the node and the error.
-func (f FailedOperation) describe(endpoint history.Endpoint) string {
+// describeFailure returns a clause with the operation, the node and the error.
+func describeFailure(f FailedOperation, endpoint history.Endpoint) string {
 	text := strings.TrimSpace(f.F + " " + f.Key)
 	if endpoint.Node != "" {
 		text += " " + endpoint.On()
 	}
-	return text + " " + f.outcome()
+	return text + " " + describeOutcome(f)
 }
 
-// outcome says how the operation ended, as in "failed (connection refused)".
-func (f FailedOperation) outcome() string {
+// describeOutcome says how the operation ended, as in "failed (connection refused)".
+func describeOutcome(f FailedOperation) string {
 	text := "failed"
 	switch {
 	case f.TimedOut:

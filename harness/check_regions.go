@@ -8,16 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/regions"
 )
 
-// RegionResult is the latency that the clients in one region saw before the first fault.
-type RegionResult struct {
-	Name  string   `json:"name"` // r1, r2, and so on
-	Nodes []string `json:"nodes"`
-	// Leader is set if the cluster had a single leader at that time, and it was in this region.
-	Leader bool    `json:"leader,omitempty"`
-	Reads  Latency `json:"reads"`
-	Writes Latency `json:"writes"`
-}
-
 // regionResults returns [Results].Regions.
 func regionResults(rec Recorded) []RegionResult {
 	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
@@ -26,7 +16,7 @@ func regionResults(rec Recorded) []RegionResult {
 	leaders := leadersBefore(rec.Events, min(latency.FirstFault(rec.History), loadEnd(rec.History, rec.Info)))
 
 	var results []RegionResult
-	for i, nodes := range rec.Info.Regions.members(rec.Info.Nodes) {
+	for i, nodes := range regionMembers(rec.Info.Regions, rec.Info.Nodes) {
 		result := RegionResult{Name: regions.Name(i), Nodes: nodes}
 		isElsewhere := func(node string) bool { return !slices.Contains(nodes, node) }
 		result.Leader = len(leaders) > 0 && !slices.ContainsFunc(leaders, isElsewhere)

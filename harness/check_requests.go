@@ -14,7 +14,7 @@ func (rec Recorded) WorkloadHistory() history.History {
 	if !rec.mixesRequests() {
 		return h
 	}
-	h.Pairs = slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool { return rec.Info.Application.hasRequest(p.F) })
+	h.Pairs = slices.DeleteFunc(slices.Clone(h.Pairs), func(p history.Pair) bool { return rec.Info.Application.HasRequest(p.F) })
 	return h
 }
 
@@ -24,14 +24,14 @@ func (rec Recorded) mixesRequests() bool {
 	if a == nil || len(a.Requests) == 0 {
 		return false
 	}
-	isOfDatatype := func(p history.Pair) bool { return !a.hasRequest(p.F) }
+	isOfDatatype := func(p history.Pair) bool { return !a.HasRequest(p.F) }
 	return len(rec.Info.Kinds) > len(a.Requests) || slices.ContainsFunc(rec.History.Pairs, isOfDatatype)
 }
 
 // noteUncheckedPromises says so if a run of only named requests has a promise about data.
 func (res *Results) noteUncheckedPromises(rec Recorded) {
 	a := rec.Info.Application
-	at := slices.IndexFunc(rec.Info.Promises, func(g Guarantee) bool { return g != Nothing && !g.operational() })
+	at := slices.IndexFunc(rec.Info.Promises, func(g Guarantee) bool { return g != Nothing && !isOperational(g) })
 	if at >= 0 && a != nil && len(a.Requests) > 0 && !rec.mixesRequests() {
 		res.Notes = append(res.Notes, fmt.Sprintf("the promise %s was not checked, because that needs the calls of a datatype, such as set.add and read",
 			rec.Info.Promises[at]))

@@ -6,46 +6,15 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
-
-// Served says who was served during a fault. Reads and Writes are the fractions of the time in which the nodes responded within 300 ms,
-// correctly or not. They leave out the time in which nothing of the kind was tried, and are nil if that was all of it. A write counts only if
-// it changed something, and a dequeue counts as a read.
-type Served struct {
-	Reads  Sides `json:"reads"`
-	Writes Sides `json:"writes"`
-	// SlowReads and SlowWrites are the further fractions in which the nodes responded slowly. Earlier releases did not record them.
-	SlowReads  Sides `json:"slow_reads,omitzero"`
-	SlowWrites Sides `json:"slow_writes,omitzero"`
-	// StoppedMS is the total time in which the healthy nodes served no writes, not even slow ones. It is nil if they were sent none. In a
-	// partial partition, all nodes count as healthy.
-	StoppedMS *float64 `json:"stopped_ms"`
-	// UntilHeal is true if the writes had stopped for longer than a usual failover when the fault was healed.
-	UntilHeal bool `json:"stopped_until_heal,omitempty"`
-	// Outage is nil if the nodes that the fault spared had no clients. Earlier releases did not record it.
-	Outage *WriteOutage `json:"write_outage,omitempty"`
-}
-
-// WriteOutage is the longest time in which requests failed or waited, and no node that a fault spared acknowledged a write. Unlike
-// [FaultResult].OthersWriteMS, it leaves out the time in which the clients sent nothing.
-type WriteOutage struct {
-	LengthMS  float64 `json:"length_ms"`
-	UntilHeal bool    `json:"until_heal,omitempty"` // only the heal ended it
-}
 
 func writeOutageOf(all availability.Outages) *WriteOutage {
 	// Some write is usually in progress at the heal, so a short outage at that moment says nothing.
 	if all.AtEnd > max(all.Longest, recoveredFor) || all.AtEnd > 0 && !all.HadWrite {
-		return &WriteOutage{LengthMS: milliseconds(all.AtEnd), UntilHeal: true}
+		return &WriteOutage{LengthMS: millis.Of(all.AtEnd), UntilHeal: true}
 	}
-	return &WriteOutage{LengthMS: milliseconds(max(all.Longest, all.AtEnd))}
-}
-
-// LongOutage identifies the fault on a minority during which the healthy majority served no writes for much longer than a failover takes.
-// It does not affect the verdict, because a system need not survive every fault.
-type LongOutage struct {
-	Fault      int     `json:"fault"`       // the ID of a [FaultResult], whose Served has the length of the outage
-	FailoverMS float64 `json:"failover_ms"` // [RunInfo].ExpectedFailover
+	return &WriteOutage{LengthMS: millis.Of(max(all.Longest, all.AtEnd))}
 }
 
 // usualFailover is the [RunInfo].ExpectedFailover of a target whose failover takes at most a few seconds.
@@ -113,7 +82,7 @@ func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time
 		_, healthy = availability.Sides(nil) // either side can form a majority with the nodes in between
 	}
 	if stop, isKnown := timeline.Stop(healthy, s.Start, heal); isKnown {
-		served.StoppedMS = new(milliseconds(stop.Total))
+		served.StoppedMS = new(millis.Of(stop.Total))
 		served.UntilHeal = stop.AtEnd > usualFailover
 	}
 	return served
@@ -130,14 +99,14 @@ func (res *Results) judgeOutages(rec Recorded) {
 	if failover == 0 || res.UnreliableTiming != "" || rec.Info.Application != nil { // the grid shows the outages of an application
 		return
 	}
-	longest := milliseconds(longOutage(failover))
+	longest := millis.Of(longOutage(failover))
 	for _, s := range rec.History.Strikes {
 		if !s.Struck() || !s.TookEffect {
 			continue
 		}
 		if stopped := res.fault(s.ID).Served.StoppedMS; stopped != nil && *stopped > longest && sparesMajority(s, rec) {
 			longest = *stopped
-			res.LongOutage = &LongOutage{Fault: s.ID, FailoverMS: milliseconds(failover)}
+			res.LongOutage = &LongOutage{Fault: s.ID, FailoverMS: millis.Of(failover)}
 		}
 	}
 }

@@ -7,39 +7,12 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
-
-// RecoveryTest is the evidence for [Recovers]. Before the final reads, the load resumes until every node serves its clients as it did
-// before, or until a deadline. Those operations are marked in the history; earlier releases left them out.
-type RecoveryTest struct {
-	End      time.Duration `json:"end_ns"` // relative to [RunInfo].Origin
-	Attempts []Attempts    `json:"attempts"`
-}
-
-// Attempts summarizes the writes, or the reads, that were sent to one node.
-type Attempts struct {
-	Node   string `json:"node"`
-	Writes bool   `json:"writes"`
-	Served bool   `json:"served"` // a read succeeded, or a write changed something
-	// Failures counts those since the last success. The first of them was invoked at FailingSince.
-	Failures     int             `json:"failures,omitempty"`
-	FailingSince time.Duration   `json:"failing_since_ns,omitempty"`
-	LastFailure  FailedOperation `json:"last_failure,omitzero"`
-}
-
-// FailedOperation is an operation that a node did not serve.
-type FailedOperation struct {
-	F         string        `json:"f"`
-	Key       string        `json:"key,omitempty"`
-	End       time.Duration `json:"end_ns"`
-	Error     string        `json:"error"`
-	TimedOut  bool          `json:"timed_out,omitempty"`
-	Malformed bool          `json:"malformed,omitempty"`
-}
 
 func failureOf(p *history.Pair, timeout time.Duration) FailedOperation {
 	return FailedOperation{
-		F: p.F, Key: p.Key, End: max(p.Call, p.Return), Error: oneLine(p.Error), TimedOut: latency.TimedOut(p, timeout), Malformed: p.Malformed,
+		F: p.F, Key: p.Key, End: max(p.Call, p.Return), Error: prose.OneLine(p.Error), TimedOut: latency.TimedOut(p, timeout), Malformed: p.Malformed,
 	}
 }
 

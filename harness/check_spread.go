@@ -12,10 +12,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
-// FailureSpread says how the failure of each service of an [Application] affected each request. docs/spread.md describes its JSON form.
-// The types of its fields are not part of the API.
-type FailureSpread impact.Grid
-
 // judgeSpread sets [Results].Spread, and checks the requirements and the coverage rule that follow from it.
 func (res *Results) judgeSpread(rec Recorded) {
 	info := rec.Info
@@ -28,7 +24,7 @@ func (res *Results) judgeSpread(rec Recorded) {
 	}
 
 	grid, periods := impact.Measure(impact.Run{
-		History: rec.History, Services: servicesOf(info), Requests: requestNamesOf(info), Timeout: info.OpTimeout,
+		History: rec.History, Services: info.Services(), Requests: info.RequestNames(), Timeout: info.OpTimeout,
 		End: cmp.Or(info.UnderLoad.Relieved, loadEnd(rec.History, info)), GaveUp: info.UnderLoad.Relieved > 0,
 		RecoveryTimeout: info.UnderLoad.Timeout, ShowsWork: info.UnderLoad.ShowsWork,
 	})
@@ -37,34 +33,6 @@ func (res *Results) judgeSpread(rec Recorded) {
 		res.judgeSurvival(rec, need, periods)
 	}
 	res.judgeUnnoticed(rec)
-}
-
-// onlyService names the service of an application without roles.
-const onlyService = "server"
-
-func servicesOf(info RunInfo) []impact.Service {
-	if len(info.Roles) == 0 {
-		return []impact.Service{{Name: onlyService, Nodes: info.Nodes, ServesClients: true}}
-	}
-	var services []impact.Service
-	for _, role := range info.Roles {
-		services = append(services, impact.Service{
-			Name: role.Name, Nodes: role.Nodes, ServesClients: role.ServesClients,
-			IsDependency: slices.Contains(info.Application.Dependencies, role.Name),
-		})
-	}
-	return services
-}
-
-// requestNamesOf returns the datatype's operations and the named calls of an application.
-func requestNamesOf(info RunInfo) []string {
-	names := slices.Clone(info.Kinds)
-	for _, request := range info.Application.Requests {
-		if !slices.Contains(names, request.Name) {
-			names = append(names, request.Name)
-		}
-	}
-	return names
 }
 
 // judgeUnnoticed names the untested services. If they include every dependency, the standard faults have shown nothing. Other faults were

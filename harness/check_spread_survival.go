@@ -4,73 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
-// Survival requires that an [Application] serves a request during every fault of one service. The finding of a violation has the text of
-// the requirement as its Guarantee.
-type Survival struct{ Request, Service string }
-
-const survives = "survives"
-
-// String returns the requirement as [ParseNeeds] reads it: "browse survives worker".
-func (s Survival) String() string { return s.Request + " " + survives + " " + s.Service }
-
-func (s Survival) guarantee() Guarantee { return Guarantee(s.String()) }
-
-// isSurvival reports whether a requirement is meant as a [Survival]. No other has several words.
-func isSurvival(text string) bool {
-	fields := strings.Fields(text)
-	return slices.Contains(fields, survives) || len(fields) == 3 && Nearest(fields[1], []string{survives}) != ""
-}
-
-func parseSurvival(text string) (Survival, error) {
-	fields := strings.Fields(text)
-	verb := len(fields) - 2
-	if verb < 1 || fields[verb] != survives {
-		return Survival{}, fmt.Errorf(`invalid requirement %q: must be REQUEST survives SERVICE, such as "browse survives db"; `+
-			"separate several with commas", text)
-	}
-	return Survival{Request: strings.Join(fields[:verb], " "), Service: fields[verb+1]}, nil
-}
-
-// column returns the position of the request in [requestNamesOf], or -1. A plan may name an operation with its datatype, as in set.add.
-func (s Survival) column(info RunInfo) int {
-	if at := slices.Index(requestNamesOf(info), s.Request); at >= 0 {
-		return at
-	}
-	_, operation, _ := strings.Cut(s.Request, ".")
-	if info.Application.hasRequest(operation) {
-		return -1
-	}
-	return slices.Index(info.Kinds, operation)
-}
-
-// CheckNames returns an error if a [Survival] names a request or a service that a run does not have. It uses only the run's Application,
-// Roles and Kinds, which are known before the start.
-func (n Needs) CheckNames(info RunInfo) error {
-	for _, need := range n.Survivals {
-		if info.Application == nil {
-			return fmt.Errorf("%q applies only to an application: a plan with named calls, or a Compose service with dependencies", need)
-		}
-		if need.column(info) < 0 {
-			return fmt.Errorf("%q names the %w", need, NoSuch("unknown request", need.Request, requestNamesOf(info)))
-		}
-		if _, err := Find("service", need.Service, servicesOf(info), func(s impact.Service) string { return s.Name }); err != nil {
-			return fmt.Errorf("%q names the %w", need, err)
-		}
-	}
-	return nil
-}
-
 // judgeSurvival adds a finding if a requirement was violated, and otherwise a coverage rule that says whether it was tested.
 func (res *Results) judgeSurvival(rec Recorded, need Survival, periods []impact.Row) {
-	column := need.column(rec.Info)
+	column := need.Column(rec.Info)
 	for _, row := range res.Spread.Rows {
 		if row.IsOnly(need.Service) {
 			row.Cells[column].Required = true
@@ -138,13 +82,13 @@ func survivalFinding(rec Recorded, need Survival, usual impact.Request, period i
 
 	// The name tells the requirements apart, so that neither shrink nor a nightly run takes one violation for another.
 	f := Finding{
-		Name: usual.Name + " depends on " + need.Service, Guarantee: need.guarantee(), Check: impact.Check,
+		Name: usual.Name + " depends on " + need.Service, Guarantee: need.Guarantee(), Check: impact.Check,
 		Count: cell.Sent - cell.Served, Of: cell.Sent, Impossible: -1,
 	}
 	f.Summary = fmt.Sprintf("%s of %s %s while %s %s", Number(f.Count), Counted(f.Of, usual.Name+" request"), verb, need.Service, stateDuring(strike))
 	f.Explanation = fmt.Sprintf("Without faults, %s of %s succeeded, typically in %s.", Number(usual.Served), Number(usual.Sent), HowLong(usual.Median))
-	f.show(operationsOf(Proof{Ops: cell.Examples}, rec.History), strikes)
-	f.attach(rec.Events)
+	f.SetExample(checking.OperationsOf(cell.Examples, rec.History), strikes)
+	f.AttachEvents(rec.Events)
 	f.Faults = period.Faults
 	f.At = cell.To // only the whole period shows that too few requests were served
 	return f

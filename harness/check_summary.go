@@ -1,6 +1,10 @@
 package harness
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/capsize-dev/capsize/harness/internal/millis"
+)
 
 // summarize describes how the system behaved under faults: how available it was (bounded), how it reported errors
 // (observable), and how soon it recovered (recoverable).
@@ -36,7 +40,7 @@ func (res *Results) boundedText() string {
 		return text + " Nodes that a fault did not target were always available."
 	}
 	return text + fmt.Sprintf(" For nodes that a fault did not target, the worst fraction was %s, during %s at %s.",
-		Percent(*worst.NoAnswer.Others), worst.Fault, At(duration(worst.StartMS)))
+		Percent(*worst.NoAnswer.Others), worst.Fault, At(millis.Duration(worst.StartMS)))
 }
 
 func (res *Results) observableText() string {
@@ -64,12 +68,6 @@ func (res *Results) observableText() string {
 	return text + ". The run could not establish whether all responses were correct."
 }
 
-// AbortedText says which share of the calls was aborted.
-func (c OpCounts) AbortedText() string {
-	return Percent(float64(c.Aborted)/float64(max(c.Total, 1))) +
-		" of operations were aborted because of conflicts; aborts do not count as unavailability"
-}
-
 func (res *Results) summaries() string {
 	var all []string
 	for _, f := range res.Findings {
@@ -83,15 +81,15 @@ func (res *Results) recoverableText() string {
 	case res.Available == nil:
 		return ""
 	case res.RecoveryMS != nil:
-		return fmt.Sprintf("Recovery took at most %s.", HowLong(max(duration(*res.RecoveryMS), recoveryStep)))
+		return fmt.Sprintf("Recovery took at most %s.", HowLong(max(millis.Duration(*res.RecoveryMS), recoveryStep)))
 	case res.UnrecoveredMS > 0:
-		return fmt.Sprintf("Recovery took more than %s.", HowLong(duration(res.UnrecoveredMS)))
+		return fmt.Sprintf("Recovery took more than %s.", HowLong(millis.Duration(res.UnrecoveredMS)))
 	}
 	return "The recovery time was not measured."
 }
 
-// note describes an event in one line.
-func (e Event) note() string {
+// eventNote describes an event in one line.
+func eventNote(e Event) string {
 	if e.At < 0 {
 		return e.Text
 	}

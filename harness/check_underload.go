@@ -13,27 +13,15 @@ import (
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
-// RecoveryUnderLoad says how the recovery of an [Application] was tested. Times are relative to [RunInfo].Origin.
-type RecoveryUnderLoad struct {
-	// Timeout is how soon after a heal the application had to recover.
-	Timeout time.Duration `json:"timeout_ns"`
-	// ShowsWork is true if the workload's reads show which writes have been applied.
-	ShowsWork bool `json:"shows_work,omitempty"`
-	// Relieved is when the load was reduced to one request at a time, because the application had not recovered. It is 0 otherwise.
-	Relieved time.Duration `json:"relieved_ns,omitempty"`
-	// Resumed is when the load resumed after that, to show whether the application can sustain it without a fault. It is 0 if it did not.
-	Resumed time.Duration `json:"resumed_ns,omitempty"`
-}
-
 // reliefTimeout is how long a relieved application gets. Retries can build up more than a second of work each second.
-func (t RecoveryUnderLoad) reliefTimeout() time.Duration { return 2 * t.Timeout }
+func reliefTimeout(t RecoveryUnderLoad) time.Duration { return 2 * t.Timeout }
 
 // plannedEnd returns until when the load had to continue after Relieved, to show why the application had not recovered.
-func (t RecoveryUnderLoad) plannedEnd() time.Duration {
+func plannedEnd(t RecoveryUnderLoad) time.Duration {
 	if t.Resumed > 0 {
 		return t.Resumed + t.Timeout
 	}
-	return t.Relieved + t.reliefTimeout()
+	return t.Relieved + reliefTimeout(t)
 }
 
 // An application that stays down has the finding [noRecovery]. These are the names of the other ways in which it can fail to recover.
@@ -112,7 +100,7 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s", loadOf(rec.Info), At(period.From), At(period.To), a.extent())
 
 	switch {
-	case wasRelieved && rec.Info.LastLoadTime() < test.plannedEnd():
+	case wasRelieved && rec.Info.LastLoadTime() < plannedEnd(test):
 		f.Summary = fmt.Sprintf("the application had not recovered: %s, %s", period.howLate(), symptom)
 		l.doubt = "the run ended before it showed whether the fault or the load was the cause"
 	case wasRelieved && test.Resumed > 0:
@@ -139,8 +127,8 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 		res.withdrawLosses(rec.History)
 	}
 
-	f.show(a.example(), nil)
-	f.attach(rec.Events)
+	f.SetExample(a.example(), nil)
+	f.AttachEvents(rec.Events)
 	f.Faults = []int{period.after.ID}
 	return l
 }

@@ -8,14 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-// UnverifiedRead is a read that has not been seen to return a written value.
-type UnverifiedRead struct {
-	F string `json:"f"`
-	// Request and Response are those of a read after a write. They are empty if the contract check made none.
-	Request  string `json:"request,omitempty"`
-	Response string `json:"response,omitempty"`
-}
-
 // These are [CoverageRule]s without which a run cannot prove that a write is lost.
 const (
 	ReadsSawWrites = "the read template returned a written value"

@@ -67,7 +67,7 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 			if !strings.Contains(res.Reason, "n2 crashed") || !strings.Contains(res.Reason, "inotify_init1") {
 				t.Errorf("the reason is %q", res.Reason)
 			}
-			if len(saved.Unconfirmed) != 1 || saved.Unconfirmed[0].held() {
+			if len(saved.Unconfirmed) != 1 || isViolation(&saved.Unconfirmed[0]) {
 				t.Errorf("the unconfirmed findings are %+v", saved.Unconfirmed)
 			}
 		})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
@@ -114,7 +115,7 @@ func earlierDoubt(rec Recorded, o shortfall, successes Latency) string {
 	}
 
 	timeout := rec.Info.OpTimeout
-	if median := duration(successes.P50); o.LastFailure.TimedOut && timeout > 0 && median > timeout/2 {
+	if median := millis.Duration(successes.P50); o.LastFailure.TimedOut && timeout > 0 && median > timeout/2 {
 		return fmt.Sprintf("the timeout of %s may be too short, because the median successful operation took %s", HowLong(timeout), HowLong(median))
 	}
 	return ""

@@ -5,16 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
-
-// NodeUpgrade says which version a node ran when: From until AtMS, and To since then.
-type NodeUpgrade struct {
-	Node string   `json:"node"`
-	From string   `json:"from"`
-	To   string   `json:"to"`
-	AtMS *float64 `json:"at_ms"` // nil if the node was never upgraded
-}
 
 // recordUpgrades lists the nodes that were to be upgraded, and notes those that were not.
 func (res *Results) recordUpgrades(rec Recorded) {
@@ -33,7 +26,7 @@ func (res *Results) recordUpgrades(rec Recorded) {
 		}
 		one.From = cmp.Or(one.From, "the old version")
 		if e, found := upgradeOf(node, rec.Events); found {
-			one.AtMS = new(milliseconds(e.At))
+			one.AtMS = new(millis.Of(e.At))
 		} else {
 			left = append(left, node)
 		}

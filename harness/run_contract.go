@@ -171,7 +171,7 @@ func (r *run) verifyRead(results []clauseResult) {
 
 // undecided reports whether the check has learned nothing about a clause whose operation the run uses.
 func (r *run) undecided(c clauseResult) bool {
-	return c.standing == inconclusive && !r.info.LeftOut.has(c.clause.Operation())
+	return c.standing == inconclusive && !isLeftOut(r.info.LeftOut, c.clause.Operation())
 }
 
 // examineCluster returns the best result for each clause. It makes further rounds, on new keys, while the cluster may still be starting.
@@ -260,7 +260,7 @@ func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []cl
 	}
 
 	results := make([]clauseResult, len(clauses))
-	skipped := r.info.LeftOut.operations()
+	skipped := leftOutOperations(r.info.LeftOut)
 	for i, c := range clauses {
 		if slices.Contains(skipped, c.Operation()) {
 			continue

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/secret"
 )
 
@@ -163,7 +164,7 @@ func (e *Examiner) describe(call Call, r Response) Response {
 	return r
 }
 
-func (e *Examiner) quote(text string) string { return oneLine(e.secrets.Redact(text)) }
+func (e *Examiner) quote(text string) string { return prose.OneLine(e.secrets.Redact(text)) }
 
 // Close closes the examiner's clients.
 func (e *Examiner) Close() {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -18,7 +19,7 @@ func (r *run) finish(ctx context.Context, failure error) error {
 	interrupted := ctx.Err() != nil
 	switch {
 	case failure != nil && (!interrupted || !errors.Is(failure, context.Canceled)):
-		r.info.fail(failure)
+		recordFailure(&r.info, failure)
 	case interrupted:
 		r.info.Status, failure = "interrupted", nil
 	}
@@ -35,10 +36,10 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	recorded, err := Open(r.folder)
 	failure = errors.Join(failure, err)
 	if failure != nil { // run.json may be what could not be written
-		r.info.fail(failure)
+		recordFailure(&r.info, failure)
 		recorded.Info = r.info
 	}
-	r.watcher.phase(PhaseCheck, r.test.Workload.Name, cmp.Or(r.test.Budget.Time, defaultCheck))
+	r.watcher.phase(PhaseCheck, r.test.Workload.Name, cmp.Or(r.test.Budget.Time, checking.DefaultTimeout))
 	checking, cancel := outliving(ctx, interruptedTime)
 	defer cancel()
 	options := CheckOptionsOf(ctx)
@@ -78,8 +79,8 @@ func outliving(parent context.Context, d time.Duration) (context.Context, contex
 	}
 }
 
-// fail records that the run itself failed.
-func (info *RunInfo) fail(err error) {
+// recordFailure records that the run itself failed.
+func recordFailure(info *RunInfo, err error) {
 	info.Status = "error"
 	info.Error = err.Error()
 	info.ErrorParts = remedy.Describe(err)

@@ -4,7 +4,7 @@ package harness
 func (r *run) newGenerators() (calls, final Generator) {
 	load := Load{
 		Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.finalWorkers(),
-		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: r.info.LeftOut.operations(),
+		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: leftOutOperations(r.info.LeftOut),
 		IsOver: func() bool { return r.lastRound != nil },
 	}
 	if r.info.Application != nil {

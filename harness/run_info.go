@@ -30,7 +30,7 @@ func newInfo(test Test, id string) RunInfo {
 		Regions:          test.Regions,
 		Host:             map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
-	info.addRequests()
+	addRequests(&info)
 	return info
 }
 

@@ -39,7 +39,7 @@ func (t *invariantTrend) observe(failure *InvariantFailure, err error) {
 	default:
 		hasShrunk := t.observeSize(failure.RowCount + strings.Count(failure.Output, "\n"))
 		isWhole := len(failure.Rows) == failure.RowCount // otherwise, another order of the same rows would look like progress
-		if t.failure == nil || hasShrunk || isWhole && (t.observeSum(failure) || failure.replaces(t.failure)) {
+		if t.failure == nil || hasShrunk || isWhole && (t.observeSum(failure) || replacesFailure(failure, t.failure)) {
 			t.progressAt = time.Now()
 		}
 		t.isDecided = time.Since(t.progressAt) >= redeliveryTime
@@ -60,13 +60,13 @@ func (t *invariantTrend) observeSize(size int) (hasShrunk bool) {
 
 // observeSum reports whether a failure counts down, as count(*) or the length of a queue does.
 func (t *invariantTrend) observeSum(failure *InvariantFailure) (hasFallen bool) {
-	change := failure.sum() - t.failure.sum()
+	change := sumOfFailure(failure) - sumOfFailure(t.failure)
 	t.hasSumRisen = t.hasSumRisen || change > 0
 	return change < 0 && !t.hasSumRisen
 }
 
-// sum adds up the whole numbers in a failure.
-func (f *InvariantFailure) sum() (sum int64) {
+// sumOfFailure adds up the whole numbers in a failure.
+func sumOfFailure(f *InvariantFailure) (sum int64) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,;=|(){}", r) }
 	for _, word := range append(slices.Concat(f.Rows...), strings.FieldsFunc(f.Output, isSeparator)...) {
 		if n, err := strconv.ParseUint(word, 10, 32); err == nil {
@@ -76,9 +76,9 @@ func (f *InvariantFailure) sum() (sum int64) {
 	return sum
 }
 
-// replaces reports whether new rows have taken the place of earlier ones, as happens to a backlog under a LIMIT. The first column
+// replacesFailure reports whether new rows have taken the place of earlier ones, as happens to a backlog under a LIMIT. The first column
 // identifies a row, because others may change with the time.
-func (f *InvariantFailure) replaces(earlier *InvariantFailure) bool {
+func replacesFailure(f *InvariantFailure, earlier *InvariantFailure) bool {
 	isGone := func(old []string) bool {
 		return len(old) > 0 && !slices.ContainsFunc(f.Rows, func(row []string) bool { return slices.Index(row, old[0]) == 0 })
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/internal/invariant"
 	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 const (
@@ -162,7 +163,7 @@ func (r *run) excerptOf(f InvariantFailure) *InvariantFailure {
 	const maxRows, maxColumns, maxLines = 20, 30, 40
 	shorten := func(cells []string) (short []string) {
 		for _, cell := range cells[:min(len(cells), maxColumns)] {
-			short = append(short, oneLine(r.secrets.Redact(cell)))
+			short = append(short, prose.OneLine(r.secrets.Redact(cell)))
 		}
 		return short
 	}

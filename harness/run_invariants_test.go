@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 type ruledTarget struct {
@@ -152,7 +153,7 @@ func TestAFailureIsRedactedBeforeItIsShortened(t *testing.T) {
 	const secret = "hunter2-hunter2"
 	t.Setenv("RULE_TOKEN", secret)
 	r := &run{secrets: secretsOf(fakeTarget{}, []string{"RULE_TOKEN"})}
-	cell := strings.Repeat("x", maxQuoted-8) + secret + strings.Repeat("x", 300)
+	cell := strings.Repeat("x", prose.MaxQuoted-8) + secret + strings.Repeat("x", 300)
 	f := r.excerptOf(InvariantFailure{Rows: slices.Repeat([][]string{{cell}}, 500), Output: strings.Repeat(secret+"\x1b\n", 1000)})
 	if text := fmt.Sprint(*f); strings.Contains(text, "hunter") || strings.Contains(text, "\x1b") || len(text) > 6000 || f.OutputLines != 1000 {
 		t.Errorf("%q", text)

@@ -57,7 +57,7 @@ func (r *run) leaveOutIf(missing func(f string) bool) error {
 
 // leaveOut removes an operation from the run, or returns an error if the workload cannot do without it.
 func (r *run) leaveOut(o Omission) error {
-	if r.info.LeftOut.has(o.F) {
+	if isLeftOut(r.info.LeftOut, o.F) {
 		return nil
 	}
 	o.Summary = r.test.Workload.Optional[o.F]
@@ -65,7 +65,7 @@ func (r *run) leaveOut(o Omission) error {
 		return r.test.untestable(o)
 	}
 	r.info.LeftOut = append(r.info.LeftOut, o)
-	r.info.Kinds = slices.DeleteFunc(slices.Clone(r.info.Kinds), r.info.LeftOut.has)
+	r.info.Kinds = slices.DeleteFunc(slices.Clone(r.info.Kinds), func(f string) bool { return isLeftOut(r.info.LeftOut, f) })
 	return nil
 }
 

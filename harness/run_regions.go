@@ -18,10 +18,10 @@ func (t *Test) checkRegions() error {
 	if len(t.Regions.Sizes) == 0 && t.Regions.RoundTrip == 0 {
 		return nil
 	}
-	if err := t.Regions.validate(); err != nil {
+	if err := t.Regions.Validate(); err != nil {
 		return refuse("invalid regions %q: %w", t.Regions, err)
 	}
-	if err := t.Regions.checkNodes(t.Nodes); err != nil {
+	if err := checkRegionNodes(t.Regions, t.Nodes); err != nil {
 		return err
 	}
 	if prototype := AboutOf(t.Target).Prototype; prototype != nil {
@@ -32,7 +32,7 @@ func (t *Test) checkRegions() error {
 	return nil
 }
 
-func (r Regions) checkNodes(nodes int) error {
+func checkRegionNodes(r Regions, nodes int) error {
 	if nodes != r.Nodes() {
 		return refuse("the regions %s have %d nodes, but the cluster has %d", r, r.Nodes(), nodes)
 	}
@@ -73,7 +73,7 @@ func (r *run) delayRegions(ctx context.Context) error {
 	if r.test.Regions.Nodes() == 0 {
 		return nil
 	}
-	if err := r.test.Regions.checkNodes(len(r.nodes)); err != nil {
+	if err := checkRegionNodes(r.test.Regions, len(r.nodes)); err != nil {
 		return err
 	}
 	shaper, ok := r.cluster.(Shaper)
@@ -99,7 +99,7 @@ func (r *run) delayRegions(ctx context.Context) error {
 }
 
 func newRegionShaper(shaper Shaper, r Regions, nodes []string) *regionShaper {
-	s := &regionShaper{Shaper: shaper, members: r.members(nodes), oneWay: r.RoundTrip / 2, baseline: map[Link]int64{}, byFaults: map[Link]int64{}}
+	s := &regionShaper{Shaper: shaper, members: regionMembers(r, nodes), oneWay: r.RoundTrip / 2, baseline: map[Link]int64{}, byFaults: map[Link]int64{}}
 	for i, from := range nodes {
 		for j, to := range nodes {
 			if regions.Of(r.Sizes, i) != regions.Of(r.Sizes, j) {

@@ -17,7 +17,7 @@ func (w Workload) forApplication(a *Application) Workload {
 		return w
 	}
 	w.isForApplication = true
-	w.Invoke = a.invoker(w.Invoke)
+	w.Invoke = invokerOf(a, w.Invoke)
 
 	if w.Contract != nil && w.ContractFrom != nil {
 		w.Contract = valuerange.NewContracts(w.ContractFrom)
@@ -25,8 +25,8 @@ func (w Workload) forApplication(a *Application) Workload {
 	return w
 }
 
-// invoker sends the application's requests, and passes other calls on.
-func (a *Application) invoker(others Invoker) Invoker {
+// invokerOf sends the application's requests, and passes other calls on.
+func invokerOf(a *Application, others Invoker) Invoker {
 	return func(ctx context.Context, client Client, call Call) (Result, error) {
 		at := slices.IndexFunc(a.Requests, func(r Request) bool { return r.Name == call.F })
 		if at < 0 {
@@ -52,7 +52,7 @@ type readError struct{ error }
 func (e readError) Unwrap() []error { return []error{e.error, ErrNotApplied} }
 
 // addRequests records the application's requests as kinds of operations.
-func (info *RunInfo) addRequests() {
+func addRequests(info *RunInfo) {
 	if info.Application == nil {
 		return
 	}
@@ -105,7 +105,7 @@ type observingMix struct {
 }
 
 func (m observingMix) Observe(worker int, call Call, completion history.Op) {
-	if !m.application.hasRequest(call.F) {
+	if !m.application.HasRequest(call.F) {
 		m.observer.Observe(worker, call, completion)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/regions"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -140,9 +141,9 @@ func (t Test) withDefaults() (Test, error) {
 		return t, refuse("invalid rate %g: must be between 0.001 and 1000000 ops/s", t.Rate)
 	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
 		return t, refuse("precreate needs a rate, such as 50, that limits the run to %s operations", Number(maxPrecreatedOps))
-	case t.Nodes > maxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
+	case t.Nodes > regions.MaxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
 		return t, refuse("a run can have at most %d nodes, %d clients and %d active keys",
-			maxNodes, maxConcurrency, maxKeys)
+			regions.MaxNodes, maxConcurrency, maxKeys)
 	}
 	if t.Retention && AboutOf(t.Target).NoRetention {
 		return t, refuse("retention cannot be used with %s, whose client cannot tell discarded records from lost ones; "+

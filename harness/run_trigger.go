@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/nodeevent"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // supported returns an error if the trigger depends on a node that the cluster does not have, or on an event that it cannot report.
@@ -19,7 +20,7 @@ func (t Trigger) supported(cluster Cluster, names []string, optional bool) error
 	_, inNode := t.inNode()
 	switch {
 	case (t.What == "leads" || inNode && t.Who != nodeevent.AnyNode) && !slices.Contains(names, t.Who):
-		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, expectedOneOf(names))
+		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, prose.ExpectedOneOf(names))
 	case inNode && !optional && len(t.watched(cluster)) == 0:
 		return t.needsServer()
 	}

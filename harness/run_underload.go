@@ -161,10 +161,10 @@ func (m *loadMonitor) conclude(ctx context.Context) {
 		return
 	}
 
-	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", test.reliefTimeout())
+	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", reliefTimeout(*test))
 	test.Relieved = a.period.To
 	m.load.gate.setRelieved(true)
-	r.isServing = m.awaitHealth(ctx, test.Relieved, test.reliefTimeout()).isHealthy()
+	r.isServing = m.awaitHealth(ctx, test.Relieved, reliefTimeout(*test)).isHealthy()
 	if !r.isServing {
 		return
 	}

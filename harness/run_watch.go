@@ -262,7 +262,7 @@ func (m *meter) completed(worker int, op history.Op, took time.Duration) {
 	if op.Answered() {
 		m.waiting[worker] = time.Time{}
 	}
-	m.counts.end(op.Type, op.Hung, op.ConditionFailed, op.Aborted, op.Abandoned)
+	countOutcome(&m.counts, op.Type, op.Hung, op.ConditionFailed, op.Aborted, op.Abandoned)
 	if op.Type != history.OK {
 		return
 	}

@@ -16,3 +16,12 @@ func join(items []string, conjunction string) string {
 	last := len(items) - 1
 	return strings.Join(items[:last], ", ") + conjunction + items[last]
 }
+
+// Words returns names of any string type as plain strings.
+func Words[T ~string](names []T) []string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = string(name)
+	}
+	return all
+}

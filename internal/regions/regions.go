@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// MaxNodes is the size of the largest cluster, with or without regions.
+const MaxNodes = 1000
+
 // Any is the selector that leaves the choice of a region to the fault.
 const Any = "region"
 

@@ -18,7 +18,8 @@ var mayReadFaultNames = map[string]string{
 	"internal/faultname/faultname.go":        "it is the parser",
 	"internal/faultname/sites.go":            "it is the parser",
 	"harness/history/effects.go":             "it supplies the effects that old records lack",
-	"harness/api_guarantee.go":               "an exclusion names a kind of fault",
+	"harness/consistency/guarantee.go":       "an exclusion names a kind of fault",
+	"harness/check_losses.go":                "an exclusion names a kind of fault",
 	"harness/harnesstest/fault.go":           "it checks that a name can be typed",
 	"cmd/cli/internal/compare/conditions.go": "it recognizes the schedule that compare itself has written",
 }

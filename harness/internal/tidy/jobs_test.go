@@ -34,7 +34,7 @@ func TestHarnessKeepsItsJobsApart(t *testing.T) {
 
 	sources := map[string]any{}
 	for _, path := range paths {
-		if jobOf(path) < 0 && filepath.Base(path) != "doc.go" {
+		if jobOf(path) < 0 && filepath.Base(path) != "doc.go" && filepath.Base(path) != "aliases.go" {
 			t.Errorf("the name of harness/%s must begin with its job: api_, check_ or run_", filepath.Base(path))
 		} else if !strings.HasSuffix(path, "_test.go") { // a test may execute a run to get a record
 			sources[path] = nil

@@ -1,4 +1,4 @@
-package harness
+package consistency
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 )
 
 // Validity is the outcome of a check or of a run. The zero value is Unknown, so that a verdict that was never set
@@ -170,17 +171,10 @@ type CheckOptions struct {
 	Overdraft bool
 }
 
-type neededKey struct{}
-
-// withNeeded returns a context in which only some guarantees are promised or required.
-func withNeeded(ctx context.Context, needed []Guarantee) context.Context {
-	return context.WithValue(ctx, neededKey{}, needed)
-}
-
 // IsNeeded reports whether the verdict may depend on a weaker guarantee of a history that lacks the checker's own. A checker should spend
 // little time on the others. Outside of [Judge], every guarantee is needed, except that [ExactlyOnce] must always be named.
 func IsNeeded(ctx context.Context, weaker, own Guarantee) bool {
-	needed, isKnown := ctx.Value(neededKey{}).([]Guarantee)
+	needed, isKnown := ctx.Value(checking.NeededKey{}).([]Guarantee)
 	if weaker == ExactlyOnce { // a promise such as ordered-log, which includes it, says nothing about the target's queues
 		return slices.Contains(needed, weaker)
 	}

@@ -1,10 +1,6 @@
-package harness_test
+package prose
 
-import (
-	"testing"
-
-	"github.com/capsize-dev/capsize/harness"
-)
+import "testing"
 
 func TestNearest(t *testing.T) {
 	names := []string{"register", "append", "set", "partition", "pause"}
@@ -13,11 +9,11 @@ func TestNearest(t *testing.T) {
 		"part": "partition", "REGISTER": "register", "pa": "", "p": "",
 		"partiton": "partition", "quux": "", "": "", "elephants": "",
 	} {
-		if got := harness.Nearest(word, names); got != want {
+		if got := Nearest(word, names); got != want {
 			t.Errorf("Nearest(%q) = %q, want %q", word, got, want)
 		}
 	}
-	if got := harness.Nearest("x", nil); got != "" {
+	if got := Nearest("x", nil); got != "" {
 		t.Errorf("among no candidates %q was the nearest", got)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package prose
 
 import (
 	"fmt"
@@ -6,15 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/capsize-dev/capsize/internal/prose"
 )
-
-// Number formats a number with a comma between thousands.
-func Number(n int) string { return prose.Number(n) }
-
-// Counted returns a number with its noun, in the plural unless n is 1.
-func Counted(n int, word string) string { return prose.Counted(n, word) }
 
 // Percent formats a share between 0 and 1. It returns 0% and 100% only if that is exact, and has a decimal only close to them.
 func Percent(share float64) string {

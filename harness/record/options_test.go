@@ -1,4 +1,4 @@
-package harness
+package record
 
 import (
 	"maps"
@@ -32,15 +32,5 @@ func TestInvalidOptionsAreRefused(t *testing.T) {
 		if _, err := ParseOptions([]string{pair}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want an error with %q", pair, err, want)
 		}
-	}
-}
-
-func TestBrokenPromiseNamesTheOptions(t *testing.T) {
-	if got := (&Results{Target: "db"}).promiseText(Durable); got != "db promises durable" {
-		t.Errorf("without options: %s", got)
-	}
-	got := (&Results{Target: "db,fsync=off"}).promiseText(Durable)
-	if !strings.HasPrefix(got, "db promises durable, unless") || !strings.Contains(got, "fsync=off") {
-		t.Errorf("with an option: %s", got)
 	}
 }

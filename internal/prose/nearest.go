@@ -1,4 +1,4 @@
-package harness
+package prose
 
 import (
 	"cmp"
@@ -8,10 +8,11 @@ import (
 
 // NoSuch returns the error for a word that is not among those that are known. It names the nearest one, or all.
 func NoSuch(what, word string, known []string) error {
-	return fmt.Errorf("%s %q%s", what, word, cmp.Or(DidYouMean(word, known), expectedOneOf(known)))
+	return fmt.Errorf("%s %q%s", what, word, cmp.Or(DidYouMean(word, known), ExpectedOneOf(known)))
 }
 
-func expectedOneOf(names []string) string {
+// ExpectedOneOf returns " (expected one of: a, b)".
+func ExpectedOneOf(names []string) string {
 	return " (expected one of: " + strings.Join(names, ", ") + ")"
 }
 
@@ -25,7 +26,7 @@ func Find[T any](kind, name string, all []T, nameOf func(T) string) (found T, er
 	}
 	hint := DidYouMean(name, names)
 	if hint == "" && len(names) < 10 {
-		hint = expectedOneOf(names)
+		hint = ExpectedOneOf(names)
 	}
 	return found, fmt.Errorf("unknown %s %q%s", kind, name, hint)
 }

@@ -1,9 +1,6 @@
-package harness
+package consistency
 
-import (
-	"slices"
-	"testing"
-)
+import "testing"
 
 func TestGuaranteesInclude(t *testing.T) {
 	all := Guarantees()
@@ -42,22 +39,5 @@ func TestGuaranteesInclude(t *testing.T) {
 		if got := c.strong.Includes(c.weak); got != c.want {
 			t.Errorf("%s includes %s: %t", c.strong, c.weak, got)
 		}
-	}
-}
-
-func TestParseNeeds(t *testing.T) {
-	const text = "linearizable,durable,available=99.5%,recovery=5s,p99=50ms"
-	n, err := ParseNeeds(text)
-	if err != nil || n.String() != text || !slices.Equal(n.Guarantees, []Guarantee{Linearizable, Durable}) {
-		t.Errorf("%+v, %q, %v", n, n, err)
-	}
-	for _, bad := range []string{"linearizible", "available=99", "available=0%", "available=101%", "recovery=5", "p99=-1s",
-		"speed=3", "recovery", "=5s"} {
-		if n, err := ParseNeeds(bad); err == nil {
-			t.Errorf("%q was read as %+v", bad, n)
-		}
-	}
-	if n, err := ParseNeeds(""); err != nil || n.Given() {
-		t.Errorf("nothing was read as %+v, %v", n, err)
 	}
 }

@@ -1,11 +1,11 @@
-package harness
+package consistency
 
 import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // Guarantee is something that a system promises and that a history can break. A target promises some, a user may require
@@ -147,26 +147,13 @@ func (g Guarantee) Includes(h Guarantee) bool {
 	return g == h || slices.ContainsFunc(weaker[g], func(w Guarantee) bool { return w.Includes(h) })
 }
 
-// operational reports whether a guarantee is about the nodes and not about the answers. It holds for every target.
-func (g Guarantee) operational() bool {
-	return g == StaysUp || g == Recovers || g == OneLeader || g == SameEntries
-}
-
 // CheckGuarantee returns an error if there is no such guarantee.
 func CheckGuarantee(g Guarantee) error {
 	all := append(Guarantees(), Nothing)
 	if slices.Contains(all, g) {
 		return nil
 	}
-	return NoSuch("unknown guarantee", string(g), words(all))
-}
-
-func words(guarantees []Guarantee) []string {
-	all := make([]string, len(guarantees))
-	for i, g := range guarantees {
-		all[i] = string(g)
-	}
-	return all
+	return prose.NoSuch("unknown guarantee", string(g), prose.Words(all))
 }
 
 // Exclusion is a kind of fault that a system's promises do not cover: its documentation says that the fault may lose
@@ -194,17 +181,3 @@ func (e Exclusion) String() string {
 
 // Covers reports whether a fault, given by its full name such as unplug:all, is of the excluded kind.
 func (e Exclusion) Covers(fault string) bool { return faultname.Kind(fault) == e.Fault }
-
-// covers is Covers for a fault that has been injected, so that its effects are known.
-func (e Exclusion) covers(fault string, effects history.Effects) bool {
-	switch e.Fault {
-	case "unplug":
-		return effects.LosesUnsynced
-	case "wipe":
-		return wipes(effects)
-	}
-	return e.Covers(fault)
-}
-
-// wipes reports whether a fault erases the disks of nodes that the cluster still relies on.
-func wipes(effects history.Effects) bool { return effects.ErasesDisks && !effects.RemovesMembers }

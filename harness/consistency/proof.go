@@ -1,4 +1,4 @@
-package harness
+package consistency
 
 import "math/bits"
 

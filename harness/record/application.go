@@ -1,0 +1,115 @@
+package record
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/internal/prose"
+)
+
+// Application marks a target whose clients reach a service with dependencies, rather than a datastore. Its requests keep arriving while
+// earlier ones hang, its recovery from each fault is checked under that load, and its results have a [FailureSpread].
+type Application struct {
+	// Requests are sent beside the workload's calls, by a [RequestClient].
+	Requests []Request `json:"requests,omitempty"`
+	// Dependencies names the roles that other roles use. The remaining roles serve clients or do background work.
+	Dependencies []string `json:"dependencies,omitempty"`
+}
+
+// Request is an operation that belongs to no datatype, so only its success is checked. In the history, it has its name as F, and no key.
+type Request struct {
+	Name   string `json:"name"`
+	Writes bool   `json:"writes,omitempty"` // it may change data
+}
+
+// InvariantFailure shows that an [Invariant] did not hold. It has either the rows of a query or the exit code of a command.
+type InvariantFailure struct {
+	Node string `json:"node"`
+
+	Columns  []string   `json:"columns,omitempty"`
+	Rows     [][]string `json:"rows,omitempty"` // the first ones
+	RowCount int        `json:"row_count,omitempty"`
+
+	ExitCode    int    `json:"exit_code,omitempty"`
+	Output      string `json:"output,omitempty"`       // its last lines
+	OutputLines int    `json:"output_lines,omitempty"` // in all; the harness counts them
+}
+
+// InvariantResult is what the evaluation of an [Invariant] showed.
+type InvariantResult struct {
+	Name    string               `json:"name"`
+	Text    string               `json:"text"`
+	Verdict consistency.Validity `json:"verdict"`
+	// Reason says why the verdict is Unknown, in words that can follow the name. It is "" if the run ended before a decision.
+	Reason string `json:"reason,omitempty"`
+	// Failure is that of the last evaluation, or nil.
+	Failure *InvariantFailure `json:"failure,omitempty"`
+	// Waited is the time from the end of the load to the last evaluation.
+	Waited           time.Duration `json:"waited_ns,omitempty"`
+	FailedBeforeLoad bool          `json:"failed_before_load,omitempty"`
+}
+
+// String describes the result in a sentence without a full stop.
+func (r InvariantResult) String() string {
+	subject := `the check "` + r.Name + `" `
+	switch {
+	case r.Verdict == consistency.Valid:
+		return subject + "passed"
+	case r.Verdict != consistency.Invalid:
+		return subject + cmp.Or(r.Reason, "was not decided, because the run ended early")
+	case r.Failure == nil:
+		return subject + "failed"
+	case r.Failure.RowCount > 0:
+		return fmt.Sprintf("%sfailed with %s on %s", subject, prose.Counted(r.Failure.RowCount, "row"), r.Failure.Node)
+	}
+	return fmt.Sprintf("%sfailed with exit code %d on %s", subject, r.Failure.ExitCode, r.Failure.Node)
+}
+
+// FailureSpread says how the failure of each service of an [Application] affected each request. docs/spread.md describes its JSON form.
+// The types of its fields are not part of the API.
+type FailureSpread impact.Grid
+
+// RecoveryUnderLoad says how the recovery of an [Application] was tested. Times are relative to [RunInfo].Origin.
+type RecoveryUnderLoad struct {
+	// Timeout is how soon after a heal the application had to recover.
+	Timeout time.Duration `json:"timeout_ns"`
+	// ShowsWork is true if the workload's reads show which writes have been applied.
+	ShowsWork bool `json:"shows_work,omitempty"`
+	// Relieved is when the load was reduced to one request at a time, because the application had not recovered. It is 0 otherwise.
+	Relieved time.Duration `json:"relieved_ns,omitempty"`
+	// Resumed is when the load resumed after that, to show whether the application can sustain it without a fault. It is 0 if it did not.
+	Resumed time.Duration `json:"resumed_ns,omitempty"`
+}
+
+// onlyService names the service of an application without roles.
+const onlyService = "server"
+
+// Services returns the services of a run that has an Application. The type of its result is not part of the API.
+func (info RunInfo) Services() []impact.Service {
+	if len(info.Roles) == 0 {
+		return []impact.Service{{Name: onlyService, Nodes: info.Nodes, ServesClients: true}}
+	}
+	var services []impact.Service
+	for _, role := range info.Roles {
+		services = append(services, impact.Service{
+			Name: role.Name, Nodes: role.Nodes, ServesClients: role.ServesClients,
+			IsDependency: slices.Contains(info.Application.Dependencies, role.Name),
+		})
+	}
+	return services
+}
+
+// RequestNames returns the datatype's operations and the named calls of a run that has an Application.
+func (info RunInfo) RequestNames() []string {
+	names := slices.Clone(info.Kinds)
+	for _, request := range info.Application.Requests {
+		if !slices.Contains(names, request.Name) {
+			names = append(names, request.Name)
+		}
+	}
+	return names
+}
