@@ -11,7 +11,7 @@ import (
 )
 
 // noteApplication says what limited the test of an [Application], and what was excused.
-func (res *Results) noteApplication(rec Recorded) {
+func (res *Results) noteApplication(rec Case) {
 	if rec.Info.Application == nil {
 		return
 	}
@@ -42,7 +42,7 @@ func (res *Results) noteRateLimit(h history.History) {
 	}
 }
 
-func (res *Results) noteCuredExits(rec Recorded) {
+func (res *Results) noteCuredExits(rec Case) {
 	for _, node := range rec.Info.Nodes {
 		exits := 0
 		var faults []string
@@ -65,7 +65,7 @@ func (res *Results) noteCuredExits(rec Recorded) {
 
 // curedExit reports whether a service of an application exited because a dependency was down, and was restarted by its policy. Many services
 // reconnect in that way by design. It returns the fault of the dependency.
-func curedExit(e Event, rec Recorded) (cause history.Strike, isCured bool) {
+func curedExit(e Event, rec Case) (cause history.Strike, isCured bool) {
 	info := &rec.Info
 	mustStayUp := slices.Contains(info.Require.Guarantees, StaysUp) || slices.Contains(info.Promises, StaysUp)
 	if e.Kind != NodeCrashed || info.Application == nil || mustStayUp || nodelog.Unsound(e.Log) || !e.WillRestart {

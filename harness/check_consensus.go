@@ -9,7 +9,7 @@ import (
 
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
 // different entries, or one did not keep what it had applied. Clients may never notice, if the run ends before one of them reads from the wrong node.
-func consensus(rec Recorded) []Finding {
+func consensus(rec Case) []Finding {
 	wiped := firstPermittedWipe(rec)
 
 	// Each role has a replicated log of its own.
@@ -64,7 +64,7 @@ func consensus(rec Recorded) []Finding {
 }
 
 // between completes a finding about two events.
-func between(rec Recorded, first, second Event, f Finding) Finding {
+func between(rec Case, first, second Event, f Finding) Finding {
 	f.Count, f.Impossible, f.Ops, f.Faults = 1, -1, []OpResult{}, []int{}
 	f.At = second.At
 	f.Faults = checking.FaultsDuring(rec.History.Strikes, first.At, second.At)

@@ -55,7 +55,7 @@ func lastAnswers(h history.History) history.History {
 }
 
 // judgeConvergence adds the check of [Converges] to that of a stronger guarantee.
-func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) {
+func (res *Results) judgeConvergence(ctx context.Context, rec Case, checker Checker, budget Budget) {
 	check, verdict := checkConvergence(ctx, rec, checker, budget)
 
 	// The replicas of a datastore may settle on any write of a register. An application that keeps returning an older one has a stale cache.
@@ -71,7 +71,7 @@ func (res *Results) judgeConvergence(ctx context.Context, rec Recorded, checker 
 
 // checkConvergence checks [Converges]. A run that was cut short, or on a machine that stood still, may not have given the nodes the
 // time to agree.
-func checkConvergence(ctx context.Context, rec Recorded, checker Checker, budget Budget) (Check, Verdict) {
+func checkConvergence(ctx context.Context, rec Case, checker Checker, budget Budget) (Check, Verdict) {
 	c := Convergence(checker)
 	if rec.Info.Schema != "" && rec.Info.Status != "done" {
 		return Check{Name: c.Name(), Guarantee: Converges, Reason: "the run ended before the nodes had time to converge"}, Verdict{}

@@ -16,7 +16,7 @@ const enoughOK = 5
 
 // coverage checks whether a run did what it was to do, as far as [PowerOf] cannot tell. A foreign history was to do
 // nothing, and the rules about faults apply only if some were planned.
-func coverage(rec Recorded) []CoverageRule {
+func coverage(rec Case) []CoverageRule {
 	if rec.Info.Schema == "" {
 		return []CoverageRule{}
 	}
@@ -48,7 +48,7 @@ func coverage(rec Recorded) []CoverageRule {
 const onlyOurKills = "no node was killed by anything other than capsize"
 
 type coverer struct {
-	rec   Recorded
+	rec   Case
 	kinds map[string]int // operations that succeeded, by function
 	nodes map[string]int // those of the load, by node
 	rules []CoverageRule

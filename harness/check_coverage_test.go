@@ -25,8 +25,8 @@ func soundRun() Recorded {
 // unmet returns the rules that a run does not meet.
 func unmet(rec Recorded) []string {
 	var rules []string
-	res := Results{Coverage: coverage(rec)}
-	res.judgeRecovery(rec)
+	res := Results{Coverage: coverage(rec.facts())}
+	res.judgeRecovery(rec.facts())
 	for _, r := range res.Coverage {
 		if !r.Met {
 			rules = append(rules, r.Rule+" ("+r.Detail+")")
@@ -123,7 +123,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 		{Fault: "clock:one", State: history.Planned},
 	}}
 	want := "pause:one (it was not injected), clock:one (the load ended before the fault was due)"
-	if names := listIdle(idleFaults(Recorded{History: h})); names != want {
+	if names := listIdle(idleFaults(Case{History: h})); names != want {
 		t.Errorf("%q", names)
 	}
 }
@@ -131,7 +131,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 // TestAKilledRunCutItsFaultShort checks that nobody is told that such a fault had no effect: its evidence is taken at the end.
 func TestAKilledRunCutItsFaultShort(t *testing.T) {
 	h := history.History{Strikes: []history.Strike{{Fault: "pause:one", State: history.Injected, Began: 1, Start: 2}}}
-	if got := idleFaults(Recorded{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "the run ended before the fault had a measurable effect") {
+	if got := idleFaults(Case{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "the run ended before the fault had a measurable effect") {
 		t.Errorf("the reason is %q", got)
 	}
 	for status, notes := range map[string]int{"running": 0, "finished": 1} {

@@ -14,7 +14,7 @@ import (
 
 // crashes returns the processes that ended, or failed in their log, although no fault had taken away their disk or
 // memory: one finding for each cause.
-func crashes(rec Recorded) []Finding {
+func crashes(rec Case) []Finding {
 	// Two exits with the same code can be different bugs, and one must not hide the other.
 	type kind struct{ cause, crash string }
 	var kinds []kind // in the order of their first events
@@ -60,7 +60,7 @@ func showsFailure(e Event) bool {
 }
 
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
-func isFailure(e Event, rec Recorded) bool {
+func isFailure(e Event, rec Case) bool {
 	if !showsFailure(e) {
 		return false
 	}
@@ -73,7 +73,7 @@ func isFailure(e Event, rec Recorded) bool {
 
 // isBeforeLoad reports whether an event happened during startup or the contract check. If the load never began, time 0 is the end of
 // the run, and in virtual time an event can have exactly that time.
-func isBeforeLoad(e Event, rec Recorded) bool {
+func isBeforeLoad(e Event, rec Case) bool {
 	return e.At < 0 || rec.Info.Error != "" && rec.Info.Origin.IsZero() && rec.History.Duration() == 0
 }
 
@@ -102,7 +102,7 @@ func blamesSetup(message string, info RunInfo) bool {
 }
 
 // crashFinding describes the first of the events that have one cause.
-func crashFinding(cause string, events []Event, rec Recorded) Finding {
+func crashFinding(cause string, events []Event, rec Case) Finding {
 	e := events[0]
 	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 
@@ -180,7 +180,7 @@ func assertsOnIOError(e Event, strikes []history.Strike) bool {
 }
 
 // killed describes the processes that got a SIGKILL which capsize did not send, or returns "".
-func killed(rec Recorded) string {
+func killed(rec Case) string {
 	var all []string
 	for _, e := range rec.Events {
 		if e.Kind == NodeKilled && e.At >= 0 && !excused(e, rec.History.Strikes) {

@@ -150,7 +150,7 @@ func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
 	crash := Event{At: -time.Second, Kind: NodeCrashed, Node: "n1", Log: "panic: heartbeat_interval must be positive" + goStack}
 	for target, want := range map[string]int{"etcd,heartbeat-interval=0": 0, "etcd,snapshot-count=1": 1} {
 		rec := Recorded{Events: []Event{crash}, Info: RunInfo{Target: target, Error: "n1 exited during startup"}}
-		if found := crashes(rec); len(found) != want {
+		if found := crashes(rec.facts()); len(found) != want {
 			t.Errorf("%s: the findings are %+v", target, found)
 		}
 	}
@@ -159,7 +159,7 @@ func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
 func TestAChildsCrashBeforeTheLoadIsAFindingIfTheClusterStarted(t *testing.T) {
 	crash := Event{At: -time.Second, Kind: ChildCrashed, Node: "n1", Text: "worker died of SIGABRT", Log: "no such option"}
 	for failure, want := range map[string]int{"": 1, "n1 exited during startup": 0} {
-		if found := crashes(Recorded{Events: []Event{crash}, Info: RunInfo{Error: failure}}); len(found) != want {
+		if found := crashes(Case{Events: []Event{crash}, Info: RunInfo{Error: failure}}); len(found) != want {
 			t.Errorf("%q: the findings are %+v", failure, found)
 		}
 	}
@@ -230,7 +230,7 @@ func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
 }
 
 func TestACrashSaysWhetherItsNodeStayedDown(t *testing.T) {
-	found := crashes(Recorded{Events: []Event{
+	found := crashes(Case{Events: []Event{
 		{At: 1, Kind: NodeCrashed, Node: "n1", Log: "FATAL no leader"},
 		{At: 2, Kind: NodeCrashed, Node: "n2", Log: "FATAL no log\nINFO closing"},
 		{At: 3, Kind: NodeStarted, Node: "n1"},

@@ -131,7 +131,7 @@ func (d damage) hide(h history.History, m mask) history.History {
 }
 
 // masks returns what to ignore in each further check of a run, from the least to the most.
-func (d damage) masks(rec Recorded, findings []Finding, mayForward bool) []mask {
+func (d damage) masks(rec Case, findings []Finding, mayForward bool) []mask {
 	disputed := map[int]bool{}
 	for _, f := range findings {
 		for _, op := range f.Ops {
@@ -154,21 +154,21 @@ func (d damage) masks(rec Recorded, findings []Finding, mayForward bool) []mask 
 }
 
 // served reports whether a node responded to a request after it was damaged. Otherwise no other node can have relayed its data.
-func (d damage) served(rec Recorded) bool {
+func (d damage) served(rec Case) bool {
 	return slices.ContainsFunc(d, func(s history.Strike) bool {
 		return slices.ContainsFunc(s.Damaged, func(node string) bool { return respondedSince(rec, node, s.Start) })
 	})
 }
 
 // readEverythingSince reports whether each key of the final reads was read successfully after a time that is not 0.
-func readEverythingSince(rec Recorded, since time.Duration) bool {
+func readEverythingSince(rec Case, since time.Duration) bool {
 	keys := finalKeys(rec, since)
 	return since > 0 && len(keys) > 0 && !slices.ContainsFunc(keys, func(k *keyReads) bool { return !k.wasRead() })
 }
 
 // respondedSince reports whether a node responded to a call that was made after the given time. A node without clients
 // responds through the other nodes.
-func respondedSince(rec Recorded, node string, since time.Duration) bool {
+func respondedSince(rec Case, node string, since time.Duration) bool {
 	indirect := !rec.Info.Roles.Serves(node)
 	for i := range rec.History.Pairs {
 		if p := &rec.History.Pairs[i]; (indirect || p.Endpoint().MayReach(node)) && p.Call >= since && p.Answered() {
@@ -180,7 +180,7 @@ func respondedSince(rec Recorded, node string, since time.Duration) bool {
 
 // judgeDamage makes the findings that only the damaged nodes are responsible for break [DetectsDamage] instead of their own guarantees.
 // The checks of the results are then those of the remaining history, which it returns with the verdict of its main check.
-func (res *Results) judgeDamage(ctx context.Context, rec Recorded, verdict Verdict, checker Checker, budget Budget) (Recorded, Verdict) {
+func (res *Results) judgeDamage(ctx context.Context, rec Case, verdict Verdict, checker Checker, budget Budget) (Case, Verdict) {
 	d := damageIn(rec.History.Strikes)
 	check := Check{Name: "damage", Guarantee: DetectsDamage}
 	if len(d) == 0 {
@@ -318,7 +318,7 @@ func (d damage) notes(events []Event) []string {
 func (d damage) causedExit(e Event) bool { return isCrash(e) && d.hadHit(e.Node, e.At) }
 
 // withoutDamagedEvents returns the record without what nodes reported after they were damaged.
-func withoutDamagedEvents(rec Recorded) Recorded {
+func withoutDamagedEvents(rec Case) Case {
 	if d := damageIn(rec.History.Strikes); len(d) > 0 {
 		rec.Events = slices.DeleteFunc(slices.Clone(rec.Events), func(e Event) bool { return d.hadHit(e.Node, e.At) })
 	}
@@ -327,7 +327,7 @@ func withoutDamagedEvents(rec Recorded) Recorded {
 
 // withoutDamagedNodes returns the record to which the coverage rules apply. Damaged nodes need not serve, and their final reads do not
 // count.
-func withoutDamagedNodes(rec Recorded) Recorded {
+func withoutDamagedNodes(rec Case) Case {
 	d := damageIn(rec.History.Strikes)
 	if len(d) == 0 {
 		return rec
@@ -374,7 +374,7 @@ func withoutDamagedClients(h history.History) history.History {
 }
 
 // excuseOutages keeps a run from missing a required metric if the faults and the damage together may have left no majority.
-func (res *Results) excuseOutages(rec Recorded) {
+func (res *Results) excuseOutages(rec Case) {
 	d := damageIn(rec.History.Strikes)
 	if len(res.Missed) == 0 || len(d) == 0 {
 		return
@@ -394,7 +394,7 @@ func (res *Results) excuseOutages(rec Recorded) {
 
 // indispensable says why the system may be unable to recover without its damaged nodes, or returns "". Not every system can fail
 // over, so it must have shown that: by acknowledging a write while they were stopped.
-func (d damage) indispensable(rec Recorded) string {
+func (d damage) indispensable(rec Case) string {
 	for _, s := range d {
 		wroteMeanwhile := func(p history.Pair) bool {
 			return p.Outcome == history.OK && !p.OnlyReads() && p.Call >= s.Start && p.Return <= s.Heal

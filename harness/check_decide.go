@@ -127,7 +127,7 @@ func (res *Results) holdTo() bool {
 	for i := range res.Findings {
 		res.Findings[i].Rank = i
 	}
-	if res.Recorded.isRun() {
+	if res.Recorded != nil && res.Recorded.facts().isRun() {
 		slices.SortStableFunc(res.Findings, func(a, b Finding) int {
 			return cmp.Or(classOf(&a)-classOf(&b), cmp.Compare(cmp.Or(a.At, never), cmp.Or(b.At, never)))
 		})

@@ -67,7 +67,7 @@ func TestEarlierTargetsNeedNotRecover(t *testing.T) {
 	for fields, want := range map[string]bool{`, "claim": "none"`: false, `, "promises": ["nothing"]`: true} {
 		rec := earlierRun(t, fields, store.HistoryFile, silence, store.FaultsFile, healed)
 		var res Results
-		res.judgeRecovery(rec)
+		res.judgeRecovery(rec.facts())
 		if found := len(res.Findings) > 0; found != want {
 			t.Errorf("%s: an outage counts against it: %v", fields, found)
 		}

@@ -21,7 +21,7 @@ const enoughWrites = 5
 
 // judgeFailover notes if the faults stopped the cluster's writes and none lasted until they resumed. The verdict stays, because a system
 // need not have a failover at all.
-func (res *Results) judgeFailover(rec Recorded) {
+func (res *Results) judgeFailover(rec Case) {
 	stalls := 0
 	var longest time.Duration
 	for _, s := range rec.History.Strikes {
@@ -49,7 +49,7 @@ func (res *Results) judgeFailover(rec Recorded) {
 }
 
 // failedOver reports whether another node became the leader during a fault, or the other nodes' writes resumed after an outage.
-func (res *Results) failedOver(s history.Strike, rec Recorded) bool {
+func (res *Results) failedOver(s history.Strike, rec Case) bool {
 	tookOver := func(e Event) bool {
 		return e.Kind == NodeLeads && e.At > s.Began && e.At <= s.Heal && !slices.Contains(s.Nodes, e.Node)
 	}

@@ -45,7 +45,7 @@ func TestFaultsThatAreTooShortForAFailoverAreNoted(t *testing.T) {
 	} {
 		res := Results{Faults: faultResults(c.rec.History)}
 		res.measure(c.rec.History, c.rec.Info)
-		res.judgeFailover(c.rec)
+		res.judgeFailover(c.rec.facts())
 		if res.Failover != c.want || (len(res.Notes) > 0) != (c.want == failoverMissing) {
 			t.Errorf("%s: the failover is %q, want %q; the notes are %q", name, res.Failover, c.want, res.Notes)
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // noteFinalWait says how long the final reads waited for the writes that are reported as lost.
-func (res *Results) noteFinalWait(rec Recorded) {
+func (res *Results) noteFinalWait(rec Case) {
 	isLoss := func(f Finding) bool { return !f.Erased && f.Breaks([]Guarantee{Durable}) != "" }
 	if rec.Info.FinalRepeats == 0 || !slices.ContainsFunc(res.Findings, isLoss) {
 		return

@@ -29,7 +29,7 @@ func logsNoSpace(e Event, strikes []history.Strike) bool {
 
 // outOfSpace reports whether an event is the failure of a process whose disk was too small. That says nothing about the
 // system. It excuses neither a data race nor a failed assertion.
-func outOfSpace(e Event, rec Recorded) bool {
+func outOfSpace(e Event, rec Case) bool {
 	if !showsFailure(e) || nodelog.Unsound(e.Log) {
 		return false
 	}
@@ -39,7 +39,7 @@ func outOfSpace(e Event, rec Recorded) bool {
 }
 
 // fullDisks describes the nodes that ran out of disk space although no fault filled their disks, or returns "".
-func fullDisks(rec Recorded) string {
+func fullDisks(rec Case) string {
 	var all []string
 	described := map[string]bool{}
 	for _, e := range rec.Events {

@@ -47,7 +47,7 @@ func TestAFullDiskExcusesNoEarlierCrash(t *testing.T) {
 	rec := Recorded{Events: []Event{
 		{At: time.Second, Kind: NodeCrashed, Node: "n2"}, {At: time.Minute, Kind: DiskFull, Node: "n2"},
 	}}
-	if found := crashes(rec); len(found) != 1 {
+	if found := crashes(rec.facts()); len(found) != 1 {
 		t.Errorf("got %+v", found)
 	}
 }

@@ -86,7 +86,7 @@ type quietPeriod struct {
 }
 
 // quietPeriods returns at least one period. The last ends when the load was relieved or stopped.
-func quietPeriods(rec Recorded) []quietPeriod {
+func quietPeriods(rec Case) []quietPeriod {
 	strikes := slices.DeleteFunc(slices.Clone(rec.History.Strikes), func(s history.Strike) bool { return !s.Struck() })
 	slices.SortStableFunc(strikes, func(a, b history.Strike) int { return cmp.Compare(a.Began, b.Began) })
 

@@ -33,7 +33,7 @@ type idleFault struct {
 func (f idleFault) String() string { return f.name + " (" + f.reason + ")" }
 
 // idleFaults returns the faults that never took effect, in the order of their first strikes.
-func idleFaults(rec Recorded) []idleFault {
+func idleFaults(rec Case) []idleFault {
 	effective := effects(rec.History)
 	exposed := exposures(rec.History)
 	var idle []idleFault
@@ -94,7 +94,7 @@ func listIdle(faults []idleFault) string {
 //
 // A fault that was due and never took effect makes the run inconclusive. A fault that is scheduled only after the time limit
 // qualifies the verdict instead: stored schedules have such strikes, and a replay of one must still be able to pass.
-func (res *Results) judgeIdleFaults(rec Recorded) {
+func (res *Results) judgeIdleFaults(rec Case) {
 	if res.Unfinished { // a run that was killed cut its faults short
 		return
 	}
@@ -126,7 +126,7 @@ func (res *Results) judgeIdleFaults(rec Recorded) {
 }
 
 // noteSparedOutage says that the standard faults left out the power loss of all nodes, which alone shows a cluster that never syncs.
-func (res *Results) noteSparedOutage(rec Recorded) {
+func (res *Results) noteSparedOutage(rec Case) {
 	isPaced := func(s history.Strike) bool { return s.Paced }
 	hitsAll := func(s history.Strike) bool { return s.Effects.LosesUnsynced && len(s.Nodes) == len(rec.Info.Nodes) }
 	strikes := rec.History.Strikes

@@ -112,7 +112,7 @@ func TestNoNoteOnAFaultThatFailFastPrevented(t *testing.T) {
 			history.Strike{ID: 2, Fault: "pause:one", State: history.Planned, Optional: true})
 
 		var res Results
-		res.judgeIdleFaults(rec)
+		res.judgeIdleFaults(rec.facts())
 		if len(res.Notes) != want || !strings.Contains(res.Notes[0], "kill:one") {
 			t.Errorf("stopped at a violation: %v; notes %q", stopped, res.Notes)
 		}

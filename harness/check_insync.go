@@ -12,7 +12,7 @@ import (
 // connected until the cluster had time to fail over. A replicated system can lose nothing in such a fault.
 //
 // Every node that lost power must have reported the replica as in sync, because only a leader's report is current.
-func survivingReplicas(s history.Strike, rec Recorded) []string {
+func survivingReplicas(s history.Strike, rec Case) []string {
 	if len(s.Nodes) == 0 {
 		return nil
 	}
@@ -61,7 +61,7 @@ func onlyStopsNodes(e history.Effects) bool {
 }
 
 // recordSurvivors sets [FaultResult].SurvivingReplicas of each fault.
-func (res *Results) recordSurvivors(rec Recorded) {
+func (res *Results) recordSurvivors(rec Case) {
 	for _, s := range rec.History.Strikes {
 		if s.Struck() {
 			res.fault(s.ID).SurvivingReplicas = survivingReplicas(s, rec)

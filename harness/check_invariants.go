@@ -9,7 +9,7 @@ import (
 )
 
 // judgeInvariants adds a finding for each invariant that has failed.
-func (res *Results) judgeInvariants(rec Recorded) {
+func (res *Results) judgeInvariants(rec Case) {
 	res.Invariants = rec.Info.Invariants
 	for _, result := range res.Invariants {
 		if result.Verdict == Invalid {
@@ -36,7 +36,7 @@ func (res *Results) invariantDoubt() (doubt string) {
 }
 
 // invariantFinding has no guarantee, because a user's own rule always applies.
-func invariantFinding(r InvariantResult, rec Recorded) Finding {
+func invariantFinding(r InvariantResult, rec Case) Finding {
 	stillFailed := "still failed " + HowLong(r.Waited) + " after the load."
 	explanation := "The check " + stillFailed
 	switch {

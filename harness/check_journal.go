@@ -12,7 +12,7 @@ import (
 )
 
 // noteJournal says whether the first finding after a simulated power loss depends on the disk's journal.
-func (res *Results) noteJournal(rec Recorded) {
+func (res *Results) noteJournal(rec Case) {
 	powerLoss := firstPowerLoss(rec.History)
 	isSimulatedServer := rec.Info.Runtime == VirtualRuntime && len(rec.Info.Servers()) > 0
 	if powerLoss == never || !isSimulatedServer || rec.Info.Tuning[replay.JournalParameter] != "" {

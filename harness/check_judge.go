@@ -17,7 +17,8 @@ import (
 // Judge decides from what was recorded alone. It always returns results; a checker that fails or panics makes the
 // verdict unknown. Judging the same record twice gives the same verdict unless a time limit came into play. When ctx
 // ends before the checker has decided, Results.Interrupted is set.
-func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Results {
+func Judge(ctx context.Context, recorded Recorded, checker Checker, budget Budget) Results {
+	rec := recorded.facts()
 	if rec.Info.Accesses == nil {
 		rec.Info.Accesses = AccessesOf(checker)
 	}
@@ -94,7 +95,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 }
 
 // newResults returns results with what they repeat from the record.
-func newResults(rec Recorded) Results {
+func newResults(rec Case) Results {
 	h, info := rec.History, rec.Info
 	return Results{
 		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
@@ -102,7 +103,8 @@ func newResults(rec Recorded) Results {
 		Promises:  info.Promises, Require: info.Require, Interrupted: info.Status == "interrupted", Unfinished: info.Status == "running",
 		NotMade: info.NotMade, Exclusions: info.Exclusions, ErrorKind: info.ErrorKind, LeftOut: info.LeftOut, Options: info.Options,
 		Error: info.Error, ErrorParts: info.ErrorParts, Nodes: append([]string{}, info.Nodes...), Repro: info.Repro, Notes: h.Notes,
-		DurationMS: millis.Of(h.Duration()), Findings: []Finding{}, Checks: []Check{}, Recorded: &rec,
+		DurationMS: millis.Of(h.Duration()), Findings: []Finding{}, Checks: []Check{},
+		Recorded: &Recorded{Info: info, History: h, Events: rec.Events, claimed: rec.Claimed},
 	}
 }
 
@@ -115,7 +117,7 @@ func (res *Results) noteInterruption(ctx context.Context) {
 }
 
 // noteEvents adds the notes about what happened during the run.
-func (res *Results) noteEvents(rec Recorded) {
+func (res *Results) noteEvents(rec Case) {
 	for _, e := range rec.Events {
 		if e.Kind == Noticed {
 			res.Notes = append(res.Notes, eventNote(e))
@@ -133,7 +135,7 @@ func (res *Results) noteEvents(rec Recorded) {
 }
 
 // runChecks adds the checks of the history and their findings. It returns the verdict of the main check.
-func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker, budget Budget) Verdict {
+func (res *Results) runChecks(ctx context.Context, rec Case, checker Checker, budget Budget) Verdict {
 	if mustConverge(rec.Info, checker) {
 		rec.History = withoutSilentReplicas(rec.History)
 	}
@@ -160,7 +162,7 @@ func (res *Results) runChecks(ctx context.Context, rec Recorded, checker Checker
 }
 
 // mainCheck checks the guarantee of the checker itself.
-func mainCheck(ctx context.Context, rec Recorded, checker Checker, budget Budget) (Check, Verdict) {
+func mainCheck(ctx context.Context, rec Case, checker Checker, budget Budget) (Check, Verdict) {
 	if onlyConverges(checker) {
 		return checkConvergence(ctx, rec, checker, budget)
 	}

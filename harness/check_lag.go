@@ -10,7 +10,7 @@ import (
 )
 
 // judgeLag reports a replica that had stopped catching up when the cluster's time to recover was over.
-func (res *Results) judgeLag(rec Recorded) {
+func (res *Results) judgeLag(rec Case) {
 	healed, ok := lastHeal(rec.History)
 	if !ok || rec.Info.Recovered {
 		return
@@ -41,7 +41,7 @@ func isFatal(lag Event) bool { return lag.Log != "" }
 
 // longestLag returns the longest stall since the wait began, among the replicas that were still behind after the test of recovery.
 // A replica that had stopped with an error by then comes first.
-func longestLag(rec Recorded, waitBegan time.Duration) (longest Event, found bool) {
+func longestLag(rec Case, waitBegan time.Duration) (longest Event, found bool) {
 	isStillBehind := map[string]bool{}
 	for _, e := range slices.Backward(rec.Events) {
 		if e.Kind != NodeLags || e.At <= waitBegan {
@@ -66,7 +66,7 @@ func longestLag(rec Recorded, waitBegan time.Duration) (longest Event, found boo
 // doubtAboutStall says why a replica may only have paused, or returns "". To count as stuck, it must have made no progress for as long as
 // an outage must last, after the two failovers that the deadlines allow. Retries back off while they fail, so a pause may also last as
 // long as a fault, or as the wait before it.
-func doubtAboutStall(rec Recorded, lag Event, waitBegan time.Duration) string {
+func doubtAboutStall(rec Case, lag Event, waitBegan time.Duration) string {
 	timeToRecover := minOutage + 2*rec.Info.ExpectedFailover
 	waitedBefore := lag.At - lag.For - waitBegan
 	possiblePause := max(timeToRecover, waitedBefore)
@@ -83,7 +83,7 @@ func doubtAboutStall(rec Recorded, lag Event, waitBegan time.Duration) string {
 }
 
 // excuseForLag says which fault was allowed to leave a replica unable to catch up, or returns "".
-func excuseForLag(rec Recorded, node string) string {
+func excuseForLag(rec Case, node string) string {
 	if damageIn(rec.History.Strikes).has(node) {
 		return "the files of " + node + " were damaged"
 	}

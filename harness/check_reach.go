@@ -12,7 +12,7 @@ const StateOnDisk = "the disk faults could reach the system's state"
 
 // stateOutOfReach returns the event that shows why a strike could not reach the state of its nodes, if there is one. The nodes of a
 // role run the same server, so the files of one stand for all.
-func stateOutOfReach(s history.Strike, rec Recorded) (Event, bool) {
+func stateOutOfReach(s history.Strike, rec Case) (Event, bool) {
 	if !s.Struck() {
 		return Event{}, false
 	}
@@ -32,7 +32,7 @@ func stateOutOfReach(s history.Strike, rec Recorded) (Event, bool) {
 //
 // For a shared volume, the power loss of only some nodes is a crash. That is all that can happen to them while the volume has power, but
 // it must not pass for a test of fsync. So it counts only in a run in which the volume has lost power too.
-func misses(fault history.Effects, files Event, rec Recorded) bool {
+func misses(fault history.Effects, files Event, rec Case) bool {
 	switch {
 	case files.SharedBy != "" && fault.LosesPower():
 		return !lostPowerTogether(strings.Split(files.SharedBy, ","), rec.History)
@@ -53,7 +53,7 @@ func lostPowerTogether(nodes []string, h history.History) bool {
 }
 
 // discountOutOfReach returns the strikes of a run, of which those that could not reach the system's state have had no effect.
-func discountOutOfReach(rec Recorded) []history.Strike {
+func discountOutOfReach(rec Case) []history.Strike {
 	strikes := slices.Clone(rec.History.Strikes)
 	for i, s := range strikes {
 		if e, ok := stateOutOfReach(s, rec); ok {
@@ -66,7 +66,7 @@ func discountOutOfReach(rec Recorded) []history.Strike {
 
 // judgeReach adds an unmet rule if one of the faults that never took effect could not reach the system's state. The rule comes first,
 // because no longer or repeated run can meet it.
-func (res *Results) judgeReach(rec Recorded, idle []idleFault) {
+func (res *Results) judgeReach(rec Case, idle []idleFault) {
 	for _, s := range rec.History.Strikes {
 		e, ok := stateOutOfReach(s, rec)
 		if ok && slices.ContainsFunc(idle, func(f idleFault) bool { return f.name == s.Fault }) {

@@ -19,9 +19,6 @@ type Recorded struct {
 	claimed bool // the record is of an earlier version: see readInfo
 }
 
-// isRun reports whether capsize recorded the history. The times of any other may be missing, or not comparable.
-func (rec *Recorded) isRun() bool { return rec != nil && rec.Info.Schema != "" }
-
 // Open reads a run's folder. A run that was killed is read as far as it got. The files that are not there yet are
 // taken as empty, but run.json must be there.
 func Open(folder store.Folder) (Recorded, error) {
@@ -95,3 +92,24 @@ func leftOutOperations(all Omissions) []string {
 	}
 	return fs
 }
+
+// Case is everything that a verdict depends on: the files of a run, or only a history that another tool has recorded.
+type Case struct {
+	Info    RunInfo
+	History history.History
+	Events  []Event
+	// Claimed is true for a run of the first release, whose targets did not promise to recover.
+	Claimed bool
+}
+
+// isRun reports whether capsize recorded the history. The times of any other may be missing, or not comparable.
+func (rec Case) isRun() bool { return rec.Info.Schema != "" }
+
+// facts returns the run as the judge reads it.
+func (rec Recorded) facts() Case {
+	return Case{Info: rec.Info, History: rec.History, Events: rec.Events, Claimed: rec.claimed}
+}
+
+// WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no
+// datatype, unless the run has no other operations.
+func (rec Recorded) WorkloadHistory() history.History { return rec.facts().WorkloadHistory() }

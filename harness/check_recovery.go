@@ -25,7 +25,7 @@ type lapse struct {
 
 // judgeRecovery requires that the cluster worked at the end of the run, that no replica was stuck, and that every key could be read. If
 // not, it adds a finding. The run is inconclusive instead if the system may not be to blame.
-func (res *Results) judgeRecovery(rec Recorded) {
+func (res *Results) judgeRecovery(rec Case) {
 	if rec.Info.UnderLoad.Timeout > 0 && !res.judgeUnderLoad(rec) {
 		return
 	}
@@ -81,7 +81,7 @@ func firstFailing(shortfalls []shortfall) (shortfall, bool) {
 	return shortfalls[i], true
 }
 
-func (res *Results) addLapse(rec Recorded, l lapse) {
+func (res *Results) addLapse(rec Case, l lapse) {
 	f := l.finding
 	excuse := cmp.Or(excuseForOutage(rec), res.UnreliableTiming, l.doubt)
 	if _, healed := lastHeal(rec.History); excuse != "" || !healed {
@@ -105,7 +105,7 @@ func (res *Results) addLapse(rec Recorded, l lapse) {
 	res.Findings = append(res.Findings, f)
 }
 
-func outageLapse(rec Recorded, o shortfall, normal normalService) lapse {
+func outageLapse(rec Case, o shortfall, normal normalService) lapse {
 	operation := "read"
 	if o.Writes {
 		operation = "write"
@@ -142,7 +142,7 @@ func explainOutage(o shortfall, endpoint history.Endpoint, operation string) str
 		before, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation), others)
 }
 
-func unreadLapse(rec Recorded, unread []*keyReads) lapse {
+func unreadLapse(rec Case, unread []*keyReads) lapse {
 	first := unread[0]
 	failure := failureOf(first.lastFailure, rec.Info.OpTimeout)
 	subject := first.name()
@@ -164,7 +164,7 @@ func unreadLapse(rec Recorded, unread []*keyReads) lapse {
 }
 
 // howLate says when an operation failed, as in "31 s after the last fault healed".
-func howLate(rec Recorded, at time.Duration) string {
+func howLate(rec Case, at time.Duration) string {
 	healed, ok := lastHeal(rec.History)
 	if !ok {
 		return "at the end of the run"
@@ -204,7 +204,7 @@ func doubtAbout(f FailedOperation) string {
 }
 
 // excuseForOutage says why the system need not work at the end of a run, or returns "".
-func excuseForOutage(rec Recorded) string {
+func excuseForOutage(rec Case) string {
 	switch {
 	case killed(rec) != "":
 		return "a process was killed by something other than capsize"
@@ -216,7 +216,7 @@ func excuseForOutage(rec Recorded) string {
 
 // needsOperator says why the system may be waiting for an operator, or returns "". The faults need not overlap, because a node that
 // was restarted may not have rejoined when the next one fails.
-func needsOperator(rec Recorded) string {
+func needsOperator(rec Case) string {
 	var affected []string
 	for _, s := range rec.History.Strikes {
 		if s.Struck() {

@@ -226,16 +226,16 @@ func TestASystemThatNeedsAnOperatorIsNotAccused(t *testing.T) {
 	hit("n1")
 	hit("n1")
 	rec.Info.ManualRecovery = "https://example.com/bootstrap"
-	if why := needsOperator(rec); why != "" {
+	if why := needsOperator(rec.facts()); why != "" {
 		t.Errorf("after faults on one node: %s", why)
 	}
 
 	hit("n2")
-	if why := needsOperator(rec); !strings.Contains(why, "example.com/bootstrap") {
+	if why := needsOperator(rec.facts()); !strings.Contains(why, "example.com/bootstrap") {
 		t.Errorf("after faults on two nodes: %q", why)
 	}
 	rec.Info.ManualRecovery = ""
-	if why := needsOperator(rec); why != "" {
+	if why := needsOperator(rec.facts()); why != "" {
 		t.Errorf("without such a page: %s", why)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // regionResults returns [Results].Regions.
-func regionResults(rec Recorded) []RegionResult {
+func regionResults(rec Case) []RegionResult {
 	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 
 // WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no
 // datatype, unless the run has no other operations.
-func (rec Recorded) WorkloadHistory() history.History {
+func (rec Case) WorkloadHistory() history.History {
 	h := rec.History
 	if !rec.mixesRequests() {
 		return h
@@ -19,7 +19,7 @@ func (rec Recorded) WorkloadHistory() history.History {
 }
 
 // mixesRequests reports whether a run has both named requests and the operations of a datatype.
-func (rec Recorded) mixesRequests() bool {
+func (rec Case) mixesRequests() bool {
 	a := rec.Info.Application
 	if a == nil || len(a.Requests) == 0 {
 		return false
@@ -29,7 +29,7 @@ func (rec Recorded) mixesRequests() bool {
 }
 
 // noteUncheckedPromises says so if a run of only named requests has a promise about data.
-func (res *Results) noteUncheckedPromises(rec Recorded) {
+func (res *Results) noteUncheckedPromises(rec Case) {
 	a := rec.Info.Application
 	at := slices.IndexFunc(rec.Info.Promises, func(g Guarantee) bool { return g != Nothing && !isOperational(g) })
 	if at >= 0 && a != nil && len(a.Requests) > 0 && !rec.mixesRequests() {
@@ -39,7 +39,7 @@ func (res *Results) noteUncheckedPromises(rec Recorded) {
 }
 
 // withoutRequests returns the record with its [Recorded.WorkloadHistory].
-func (rec Recorded) withoutRequests() Recorded {
+func (rec Case) withoutRequests() Case {
 	rec.History = rec.WorkloadHistory()
 	return rec
 }

@@ -94,7 +94,7 @@ func isPartial(s history.Strike, info RunInfo) bool {
 }
 
 // judgeOutages sets [Results].LongOutage to the longest one. Earlier releases did not record how long a failover should take.
-func (res *Results) judgeOutages(rec Recorded) {
+func (res *Results) judgeOutages(rec Case) {
 	failover := rec.Info.ExpectedFailover
 	if failover == 0 || res.UnreliableTiming != "" || rec.Info.Application != nil { // the grid shows the outages of an application
 		return
@@ -113,7 +113,7 @@ func (res *Results) judgeOutages(rec Recorded) {
 
 // sparesMajority reports whether a fault left a majority of the nodes healthy and connected, despite the faults that overlapped it and
 // any earlier damage.
-func sparesMajority(s history.Strike, rec Recorded) bool {
+func sparesMajority(s history.Strike, rec Case) bool {
 	var affected []string
 	for _, other := range rec.History.Strikes {
 		if !other.Struck() || s.Heal > 0 && other.Began > s.Heal {

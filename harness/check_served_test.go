@@ -53,7 +53,7 @@ func serving(operations []string, respond func(node, f string, sinceFault time.D
 func servedIn(h history.History, info RunInfo) Results {
 	res := measured(h, info)
 	res.MeasureServed(h, info)
-	res.judgeOutages(Recorded{Info: info, History: h})
+	res.judgeOutages(Case{Info: info, History: h})
 	return res
 }
 

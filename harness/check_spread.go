@@ -13,7 +13,7 @@ import (
 )
 
 // judgeSpread sets [Results].Spread, and checks the requirements and the coverage rule that follow from it.
-func (res *Results) judgeSpread(rec Recorded) {
+func (res *Results) judgeSpread(rec Case) {
 	info := rec.Info
 	if err := res.Require.CheckNames(info); err != nil {
 		res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.SurvivalTested, Detail: err.Error()})
@@ -37,7 +37,7 @@ func (res *Results) judgeSpread(rec Recorded) {
 
 // judgeUnnoticed names the untested services. If they include every dependency, the standard faults have shown nothing. Other faults were
 // chosen to answer a narrower question, such as whether a fix works, so their run can pass.
-func (res *Results) judgeUnnoticed(rec Recorded) {
+func (res *Results) judgeUnnoticed(rec Case) {
 	untested := res.Spread.Untested
 	if len(untested) == 0 || len(res.Spread.Requests) == 0 {
 		return

@@ -13,7 +13,7 @@ import (
 )
 
 // judgeSurvival adds a finding if a requirement was violated, and otherwise a coverage rule that says whether it was tested.
-func (res *Results) judgeSurvival(rec Recorded, need Survival, periods []impact.Row) {
+func (res *Results) judgeSurvival(rec Case, need Survival, periods []impact.Row) {
 	column := need.Column(rec.Info)
 	for _, row := range res.Spread.Rows {
 		if row.IsOnly(need.Service) {
@@ -75,7 +75,7 @@ func excuseForCell(cell impact.Cell, events []Event) string {
 	return waitsByClock(events)
 }
 
-func survivalFinding(rec Recorded, need Survival, usual impact.Request, period impact.Row, cell impact.Cell) Finding {
+func survivalFinding(rec Case, need Survival, usual impact.Request, period impact.Row, cell impact.Cell) Finding {
 	verb := map[impact.Outcome]string{impact.Hung: "hung", impact.Failed: "failed", impact.Pending: "were left pending"}[cell.Outcome]
 	strikes := rec.History.Strikes
 	strike := strikes[slices.IndexFunc(strikes, func(s history.Strike) bool { return s.ID == period.Faults[0] })]

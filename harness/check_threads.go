@@ -6,7 +6,7 @@ import (
 )
 
 // noteThreads qualifies a valid verdict if the supervisor has seen threads.
-func (res *Results) noteThreads(rec Recorded) {
+func (res *Results) noteThreads(rec Case) {
 	if res.Verdict == Valid && slices.ContainsFunc(rec.Events, func(e Event) bool { return e.Kind == NodeThreaded }) {
 		res.Threads = ThreadLimit{Runtime: rec.Info.RealRuntime()}
 		res.Notes = append(res.Notes, res.advise("%s", res.Threads.Note()))

@@ -14,7 +14,7 @@ const hardlyServed = 0.1
 func stoodStill(still string) string { return "the host was overloaded (" + still + ")" }
 
 // judgeTiming sets UnreliableTiming. baseline is the share of the clients' time without an answer before the first fault.
-func (res *Results) judgeTiming(rec Recorded, baseline *float64) {
+func (res *Results) judgeTiming(rec Case, baseline *float64) {
 	res.UnreliableTiming = tooBusy(rec, baseline)
 	if waits := waitsByClock(rec.Events); waits != "" {
 		res.UnreliableTiming = waits
@@ -24,7 +24,7 @@ func (res *Results) judgeTiming(rec Recorded, baseline *float64) {
 
 // tooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays
 // proven. normal is the share of their time without an answer before the first fault.
-func tooBusy(rec Recorded, normal *float64) string {
+func tooBusy(rec Case, normal *float64) string {
 	if still := stillness(rec.Events); still != "" {
 		return stoodStill(still)
 	}

@@ -72,7 +72,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 
 func TestOnlyARealRunBlamesTheHost(t *testing.T) {
 	for runtime, want := range map[string]bool{NativeRuntime: true, VirtualRuntime: false} {
-		reason := tooBusy(Recorded{Info: RunInfo{Runtime: runtime}}, new(0.95))
+		reason := tooBusy(Case{Info: RunInfo{Runtime: runtime}}, new(0.95))
 		if !strings.Contains(reason, "barely available") || strings.Contains(reason, "overloaded") != want {
 			t.Errorf("in the %s runtime: %q", runtime, reason)
 		}

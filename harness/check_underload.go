@@ -32,7 +32,7 @@ const (
 
 // judgeUnderLoad checks the recovery of an [Application] from each fault that was followed by enough time. It reports whether the
 // application worked at the end of the load.
-func (res *Results) judgeUnderLoad(rec Recorded) (isWorking bool) {
+func (res *Results) judgeUnderLoad(rec Case) (isWorking bool) {
 	periods := quietPeriods(rec)
 	baseline := assess(rec.History.Pairs, periods[0].Period, &rec.Info)
 	if len(periods) == 1 {
@@ -63,7 +63,7 @@ func (p quietPeriod) howLate() string {
 }
 
 // requireBaseline makes a run inconclusive if the application did not work before any fault. It reports whether it did.
-func (res *Results) requireBaseline(rec Recorded, a assessment) bool {
+func (res *Results) requireBaseline(rec Case, a assessment) bool {
 	if a.isHealthy() || !a.hasFailed() && a.period.Length() < rec.Info.UnderLoad.Timeout {
 		return true
 	}
@@ -90,7 +90,7 @@ func loadOf(info RunInfo) string {
 }
 
 // lapseUnderLoad describes a period at whose end the application had failed.
-func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline assessment) lapse {
+func (res *Results) lapseUnderLoad(rec Case, period quietPeriod, a, baseline assessment) lapse {
 	test := rec.Info.UnderLoad
 	symptom := a.symptom(rec.Info.OpTimeout)
 	wasRelieved := period.To == test.Relieved
@@ -134,7 +134,7 @@ func (res *Results) lapseUnderLoad(rec Recorded, period quietPeriod, a, baseline
 }
 
 // doubtFromBaseline says why a fault may not be the cause of the failed requests, or returns "".
-func doubtFromBaseline(rec Recorded, a, baseline assessment) string {
+func doubtFromBaseline(rec Case, a, baseline assessment) string {
 	earlier := recovery.Between(rec.History.Pairs, 0, a.period.From)
 	usedToWork := func(o streamOutage) bool {
 		before, _ := baseline.period.Samples(o.Stream)

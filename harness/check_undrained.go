@@ -10,7 +10,7 @@ import (
 // undrainedQueues returns the queues whose final dequeues stopped too early: they succeeded, but none found the queue empty, and
 // acknowledged elements have not come out. The loss of those elements would not show. Final reads that are an [Observer] decide by
 // themselves when to stop.
-func undrainedQueues(rec Recorded) []*keyReads {
+func undrainedQueues(rec Case) []*keyReads {
 	if rec.Info.FinalAdaptive {
 		return nil
 	}
@@ -28,7 +28,7 @@ func undrainedQueues(rec Recorded) []*keyReads {
 
 // noteUndrained mentions the undrained queues of a run that did not try to drain them. Such a run is from an earlier release, and keeps
 // its verdict.
-func (res *Results) noteUndrained(rec Recorded) {
+func (res *Results) noteUndrained(rec Case) {
 	if !rec.isRun() || rec.Info.FinalDrains {
 		return
 	}

@@ -62,7 +62,7 @@ func (k *keyReads) name() string {
 }
 
 // finalKeys returns what the final reads that were invoked at or after a time have shown, in the order of the keys' first reads.
-func finalKeys(rec Recorded, since time.Duration) []*keyReads {
+func finalKeys(rec Case, since time.Duration) []*keyReads {
 	var all []*keyReads
 	byID := map[finalKey]*keyReads{}
 	for i := range rec.History.Pairs {
@@ -128,7 +128,7 @@ func writtenKeys(h history.History) map[string]bool {
 
 // unreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
 // acknowledged write, because nothing can be missing from them.
-func unreadKeys(rec Recorded) []*keyReads {
+func unreadKeys(rec Case) []*keyReads {
 	return slices.DeleteFunc(keysWithoutResponse(rec), func(k *keyReads) bool { return k.isRateLimited(rec.Info) })
 }
 
@@ -138,7 +138,7 @@ func (k *keyReads) isRateLimited(info RunInfo) bool {
 }
 
 // judgeRateLimitedReads keeps a run from being valid if a rate limit prevented final reads.
-func (res *Results) judgeRateLimitedReads(rec Recorded) {
+func (res *Results) judgeRateLimitedReads(rec Case) {
 	if rec.Info.Application == nil {
 		return
 	}
@@ -150,7 +150,7 @@ func (res *Results) judgeRateLimitedReads(rec Recorded) {
 }
 
 // keysWithoutResponse is [unreadKeys] with the rate-limited keys.
-func keysWithoutResponse(rec Recorded) []*keyReads {
+func keysWithoutResponse(rec Case) []*keyReads {
 	unread := slices.DeleteFunc(finalKeys(withoutDamagedNodes(rec), 0), (*keyReads).wasRead)
 	if len(unread) == 0 {
 		return nil
@@ -165,7 +165,7 @@ func keysWithoutResponse(rec Recorded) []*keyReads {
 }
 
 // skippedKeys returns the keys with an acknowledged write that the final reads did not get to before their deadline, sorted.
-func skippedKeys(rec Recorded) []string {
+func skippedKeys(rec Case) []string {
 	if !rec.Info.FinalCutShort {
 		return nil
 	}

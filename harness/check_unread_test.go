@@ -23,10 +23,10 @@ func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.
 		}
 		add("dequeue", history.Fail).Final = true
 
-		if unread := unreadWithoutRetries(Recorded{History: h}); len(unread) != wantUnread {
+		if unread := unreadWithoutRetries(Case{History: h}); len(unread) != wantUnread {
 			t.Errorf("after %d of 2 elements, %d keys are unread without retries", dequeued, len(unread))
 		}
-		if unread := unreadKeys(Recorded{History: h}); len(unread) != 1 {
+		if unread := unreadKeys(Case{History: h}); len(unread) != 1 {
 			t.Errorf("after %d of 2 elements, %d keys are unread", dequeued, len(unread))
 		}
 	}

@@ -137,11 +137,11 @@ func TestAFailedAssertionIsAFindingWithItsStack(t *testing.T) {
 	}
 
 	early := Recorded{Events: []Event{{At: -time.Second, Kind: NodeLogged, Node: "n1", Log: log}}}
-	if found := crashes(early); len(found) != 1 {
+	if found := crashes(early.facts()); len(found) != 1 {
 		t.Errorf("an assertion that failed before the load gives the findings %+v", found)
 	}
 	early.Info.Error = "n1 did not start"
-	if found := crashes(early); len(found) != 0 {
+	if found := crashes(early.facts()); len(found) != 0 {
 		t.Errorf("a failed start gives the findings %+v", found)
 	}
 }

@@ -17,9 +17,9 @@ import (
 // minOutage is how long operations must fail after the last heal to show that a system has not recovered.
 const minOutage = 10 * time.Second
 
-func (res *Results) judgeUntestedRecovery(rec Recorded) {
+func (res *Results) judgeUntestedRecovery(rec Case) {
 	hasFinalReads := slices.ContainsFunc(rec.History.Pairs, func(p history.Pair) bool { return p.Final })
-	if hasFinalReads && !rec.claimed || slices.Contains(res.Require.Guarantees, Recovers) {
+	if hasFinalReads && !rec.Claimed || slices.Contains(res.Require.Guarantees, Recovers) {
 		if l, found := res.outageInHistory(rec); found {
 			res.addLapse(rec, l)
 			return
@@ -41,7 +41,7 @@ func (res *Results) judgeUntestedRecovery(rec Recorded) {
 
 // unreadWithoutRetries is [unreadKeys] for final reads that were made only once. Concurrent dequeues often abort each other, so a failure
 // says nothing about a queue that has also responded, or from which nothing is missing.
-func unreadWithoutRetries(rec Recorded) []*keyReads {
+func unreadWithoutRetries(rec Case) []*keyReads {
 	unread := unreadKeys(rec)
 	if len(unread) == 0 {
 		return nil
@@ -58,7 +58,7 @@ func unreadWithoutRetries(rec Recorded) []*keyReads {
 
 // outageInHistory looks for operations that kept failing after the last heal. If there are too few to tell, it finds nothing, and
 // [Recovers] cannot be required.
-func (res *Results) outageInHistory(rec Recorded) (l lapse, found bool) {
+func (res *Results) outageInHistory(rec Case) (l lapse, found bool) {
 	healed, ok := lastHeal(rec.History)
 	if !ok {
 		res.requireRecoveryEvidence("the history does not end with its faults healed")
@@ -99,7 +99,7 @@ func (res *Results) outageInHistory(rec Recorded) (l lapse, found bool) {
 
 // earlierDoubt says why an earlier release may have given up too soon, or returns "". It used the ordinary timeout to the end, and its
 // deadline did not allow for slow starts.
-func earlierDoubt(rec Recorded, o shortfall, successes Latency) string {
+func earlierDoubt(rec Case, o shortfall, successes Latency) string {
 	healed, _ := lastHeal(rec.History)
 	restarts := map[string]time.Duration{}
 	for _, e := range rec.Events {
@@ -122,7 +122,7 @@ func earlierDoubt(rec Recorded, o shortfall, successes Latency) string {
 }
 
 // servedUntilTheEnd requires that an operation succeeded in the last tenth of the load.
-func servedUntilTheEnd(rec Recorded) CoverageRule {
+func servedUntilTheEnd(rec Case) CoverageRule {
 	var last time.Duration
 	for i := range rec.History.Pairs {
 		if p := &rec.History.Pairs[i]; p.Outcome == history.OK {

@@ -109,7 +109,7 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 			return false, err
 		}
 	}
-	return m.violates(ctx, rec.withoutRequests()), nil
+	return m.violates(ctx, rec.facts().withoutRequests()), nil
 }
 
 // Close releases the history file.
@@ -121,7 +121,7 @@ func (m *Monitor) Close() {
 
 // violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
 // it breaks is only decided if that matters.
-func (m *Monitor) violates(ctx context.Context, rec Recorded) bool {
+func (m *Monitor) violates(ctx context.Context, rec Case) bool {
 	var ignored Results // the final check reports its notes and doubts
 	rec.Info.Promises = AboutOf(m.test.Target).Promises
 	rec = ignored.assumePromises(rec, m.test.Workload.Checker)

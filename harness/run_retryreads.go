@@ -41,7 +41,7 @@ func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 		if !complete {
 			return err
 		}
-		rec := Recorded{Info: r.info, History: h}
+		rec := Case{Info: r.info, History: h}
 		unread := slices.Concat(unreadKeys(rec), undrainedQueues(rec))
 		if len(withoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
 			return nil

@@ -87,7 +87,7 @@ func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
 func TestASilentNodeOfTheServingRoleIsNamed(t *testing.T) {
 	rec := Recorded{Info: RunInfo{Schema: RunSchema, Nodes: shopRoles.Nodes(), Roles: shopRoles}}
 	rec.History.Pairs = []history.Pair{{Node: "app1", Outcome: history.OK}}
-	rule := ruleNamed(Results{Coverage: coverage(rec)}, "every node served requests")
+	rule := ruleNamed(Results{Coverage: coverage(rec.facts())}, "every node served requests")
 	if rule.Met || rule.Detail != "no operation succeeded on app2" {
 		t.Errorf("got %+v", rule)
 	}
@@ -105,14 +105,14 @@ func TestEachRoleHasItsOwnQuorum(t *testing.T) {
 	info := RunInfo{Nodes: roles.Nodes(), Roles: roles}
 	for nodes, want := range map[string]bool{"a1 a2": true, "a1 b1": false} {
 		wipe := history.Strike{Effects: history.Effects{ErasesDisks: true}, State: history.Healed, Start: 1, Nodes: strings.Fields(nodes)}
-		if got := len(majorityWipes(Recorded{Info: info, History: history.History{Strikes: []history.Strike{wipe}}})) > 0; got != want {
+		if got := len(majorityWipes(Case{Info: info, History: history.History{Strikes: []history.Strike{wipe}}})) > 0; got != want {
 			t.Errorf("wiping %s counts as a majority: %t, want %t", nodes, got, want)
 		}
 	}
 
 	for second, want := range map[string]int{"b1": 0, "a2": 1} {
 		events := []Event{{Kind: NodeLeads, Node: "a1", Term: 2}, {Kind: NodeLeads, Node: second, Term: 2}}
-		if got := consensus(Recorded{Info: info, Events: events}); len(got) != want {
+		if got := consensus(Case{Info: info, Events: events}); len(got) != want {
 			t.Errorf("a1 and %s lead in the same term: got %d findings, want %d", second, len(got), want)
 		}
 	}

@@ -209,7 +209,7 @@ func TestAnInterruptedExperimentAccusesNobody(t *testing.T) {
 		rec.Info.UnderLoad.Resumed = c.resumed
 		rec.Info.ExtendedUntil = c.end
 		var res Results
-		res.judgeUnderLoad(rec)
+		res.judgeUnderLoad(rec.facts())
 		if len(res.Findings) > 0 || len(res.Coverage) != 1 || !strings.Contains(res.Coverage[0].Detail, "the run ended before") {
 			t.Errorf("%s: findings %+v, coverage %+v", name, res.Findings, res.Coverage)
 		}
@@ -297,8 +297,8 @@ func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
 		c.change(&rec)
 
 		var res Results
-		res.noteApplication(rec)
-		if found := crashes(rec); (len(found) == 1) != c.isCrash || len(found)+len(res.Notes) != 1 {
+		res.noteApplication(rec.facts())
+		if found := crashes(rec.facts()); (len(found) == 1) != c.isCrash || len(found)+len(res.Notes) != 1 {
 			t.Errorf("an exit %s: findings %+v, notes %q", name, found, res.Notes)
 		}
 	}
