@@ -1,6 +1,8 @@
 package harness
 
-import "context"
+import (
+	"context"
+)
 
 // Invariant is a rule of the system's own, which must hold once its work has settled after the load. Plans and reports call it a check.
 type Invariant struct {

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"log/slog"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 )
 
 // ErrNotApplied is wrapped by the error of a client if the call certainly had no effect and never will have one,
 // because it was rejected or never sent. Such a call is recorded as fail. After any other error the call may still take
 // effect; it is recorded as info.
-var ErrNotApplied = errors.New("not applied")
+var ErrNotApplied = errors.New(checking.NotApplied)
 
 // ErrConditionFailed is wrapped by the error of a client if the system answered that the condition of the call does not
 // hold, such as that of a compare-and-set from a value that is not the current one. It includes [ErrNotApplied], but

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // Call is a call that a worker is to make.
@@ -145,7 +146,7 @@ func (w Workload) Checks(g Guarantee) bool {
 	if g == Causal && Causality(w.Checker) != nil {
 		return true
 	}
-	return g == Nothing || isOperational(g) || w.Checker != nil && w.Checker.Guarantee().Includes(g)
+	return g == Nothing || facts.IsOperational(g) || w.Checker != nil && w.Checker.Guarantee().Includes(g)
 }
 
 // CannotCheck says that a workload does not check a guarantee, after its name: "cannot check serializable".

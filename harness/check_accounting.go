@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // The reasons that no checker states.
@@ -16,7 +17,7 @@ const (
 )
 
 // account assigns each operation of the workload to exactly one count of the accounting.
-func (res *Results) account(rec Case, check Check, ledger *checking.Ledger) {
+func (res *Results) account(rec facts.Record, check Check, ledger *checking.Ledger) {
 	h := rec.History
 	a := &res.Accounting
 	corrupt := res.corruptOperations()
@@ -65,7 +66,7 @@ func (res *Results) account(rec Case, check Check, ledger *checking.Ledger) {
 }
 
 // accountForRequests counts the named requests of an application. Their success is all that there is to check.
-func (res *Results) accountForRequests(rec Case) {
+func (res *Results) accountForRequests(rec facts.Record) {
 	for i := range rec.History.Pairs {
 		switch p := &rec.History.Pairs[i]; {
 		case !rec.Info.Application.HasRequest(p.F):

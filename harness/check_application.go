@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // noteApplication says what limited the test of an [Application], and what was excused.
-func (res *Results) noteApplication(rec Case) {
+func (res *Results) noteApplication(rec facts.Record) {
 	if rec.Info.Application == nil {
 		return
 	}
@@ -42,7 +43,7 @@ func (res *Results) noteRateLimit(h history.History) {
 	}
 }
 
-func (res *Results) noteCuredExits(rec Case) {
+func (res *Results) noteCuredExits(rec facts.Record) {
 	for _, node := range rec.Info.Nodes {
 		exits := 0
 		var faults []string
@@ -65,7 +66,7 @@ func (res *Results) noteCuredExits(rec Case) {
 
 // curedExit reports whether a service of an application exited because a dependency was down, and was restarted by its policy. Many services
 // reconnect in that way by design. It returns the fault of the dependency.
-func curedExit(e Event, rec Case) (cause history.Strike, isCured bool) {
+func curedExit(e Event, rec facts.Record) (cause history.Strike, isCured bool) {
 	info := &rec.Info
 	mustStayUp := slices.Contains(info.Require.Guarantees, StaysUp) || slices.Contains(info.Promises, StaysUp)
 	if e.Kind != NodeCrashed || info.Application == nil || mustStayUp || nodelog.Unsound(e.Log) || !e.WillRestart {

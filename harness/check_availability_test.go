@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
@@ -65,7 +66,7 @@ func cutRun() history.History {
 
 // measured computes the figures of a history.
 func measured(h history.History, info RunInfo, findings ...Finding) Results {
-	res := Results{Faults: faultResults(h), Findings: findings, Ops: OpCounts{Total: len(h.Pairs)}}
+	res := Results{Faults: facts.FaultResults(h), Findings: findings, Ops: OpCounts{Total: len(h.Pairs)}}
 	res.measure(h, info)
 	res.summarize()
 	return res
@@ -597,7 +598,7 @@ func TestADequeueDoesNotEndTheWriteOutage(t *testing.T) {
 	}
 	struckBetween(&h, 2*time.Second, 8*time.Second)
 
-	res := Results{Faults: faultResults(h), Phrases: earlierPhrases()}
+	res := Results{Faults: facts.FaultResults(h), Phrases: earlierPhrases()}
 	res.measure(h, twoNodes)
 	if got := res.Faults[0]; !about(got.OthersWriteMS, 4000) {
 		t.Errorf("want an outage of 4 s: %+v", got)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/nodelog"
@@ -35,7 +36,7 @@ func (res *Results) RecognizeBugs(target Target, folder store.Folder) {
 	for i := range res.Findings {
 		f := &res.Findings[i]
 		for _, bug := range bugs {
-			if isViolation(f) && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
+			if facts.IsViolation(f) && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
 				f.KnownBug = BugReference{Title: bug.Title, Page: bug.Page}
 				break
 			}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -65,7 +66,7 @@ func TestExitsWithOneCodeAndDifferentMessagesAreDifferentCrashes(t *testing.T) {
 	exit := func(node, log string) Event {
 		return Event{Kind: NodeCrashed, Node: node, At: 1, Text: "exit code 1", Log: log}
 	}
-	found := crashes(Case{Events: []Event{exit("n1", "cannot read block 7"), exit("n2", "no leader"), exit("n3", "cannot read block 9")}})
+	found := crashes(facts.Record{Events: []Event{exit("n1", "cannot read block 7"), exit("n2", "no leader"), exit("n3", "cannot read block 9")}})
 	if len(found) != 2 || found[0].Crash != "cannot read block N" || found[0].Count != 2 || found[1].Crash != "no leader" {
 		t.Errorf("%+v", found)
 	}

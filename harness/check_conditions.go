@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // conditionsHeld is the [CoverageRule] without which a rejection proves nothing about a user's server.
@@ -27,7 +28,7 @@ func (res *Results) noteDoubtedRejections() {
 // doubtRejections returns the history to check. If the server rejected an operation and never accepted it, not even in the contract
 // check, the request or the reading of its response may be wrong. Those rejections are then indeterminate: they show nothing about the
 // state, and they may have been successes.
-func (res *Results) doubtRejections(rec Case) history.History {
+func (res *Results) doubtRejections(rec facts.Record) history.History {
 	h := rec.History
 	for _, f := range rec.Info.UnverifiedConditions {
 		succeeded := func(p history.Pair) bool { return p.F == f && p.Outcome == history.OK }

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // consensus returns what the nodes themselves reported that no replicated log may do: two of them led in one term, they applied
 // different entries, or one did not keep what it had applied. Clients may never notice, if the run ends before one of them reads from the wrong node.
-func consensus(rec Case) []Finding {
-	wiped := firstPermittedWipe(rec)
+func consensus(rec facts.Record) []Finding {
+	wiped := facts.FirstPermittedWipe(rec)
 
 	// Each role has a replicated log of its own.
 	type position struct {
@@ -64,7 +65,7 @@ func consensus(rec Case) []Finding {
 }
 
 // between completes a finding about two events.
-func between(rec Case, first, second Event, f Finding) Finding {
+func between(rec facts.Record, first, second Event, f Finding) Finding {
 	f.Count, f.Impossible, f.Ops, f.Faults = 1, -1, []OpResult{}, []int{}
 	f.At = second.At
 	f.Faults = checking.FaultsDuring(rec.History.Strikes, first.At, second.At)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // corruptValue is the name of the finding for reads that succeeded with a result that their client could not parse.
@@ -47,7 +48,7 @@ func corruptReads(h history.History) (corrupt []*history.Pair, parsed *history.P
 	if !slices.ContainsFunc(h.Pairs, func(p history.Pair) bool { return p.Malformed }) {
 		return nil, nil
 	}
-	firstFault := never
+	firstFault := facts.Never
 	for _, s := range h.Strikes {
 		if s.Struck() {
 			firstFault = min(firstFault, s.Began)
@@ -56,7 +57,7 @@ func corruptReads(h history.History) (corrupt []*history.Pair, parsed *history.P
 
 	type request struct{ f, key string }
 	understood := map[request]*history.Pair{}
-	damaged := damageIn(h.Strikes)
+	damaged := facts.DamageIn(h.Strikes)
 	garblesUnprovoked := false
 	for i := range h.Pairs {
 		p := &h.Pairs[i]
@@ -66,7 +67,7 @@ func corruptReads(h history.History) (corrupt []*history.Pair, parsed *history.P
 		case p.Outcome == history.OK && !isEmpty(p.Output):
 			understood[request{p.F, p.Key}] = p
 		case !p.Malformed || earlier == nil:
-		case garblesUnprovoked || p.Return < firstFault || damaged.hadHit(p.Endpoint().Server(), p.Return):
+		case garblesUnprovoked || p.Return < firstFault || damaged.HadHit(p.Endpoint().Server(), p.Return):
 			garblesUnprovoked = garblesUnprovoked || p.Return < firstFault
 			if parsed == nil {
 				parsed = earlier

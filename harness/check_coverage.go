@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
@@ -16,7 +17,7 @@ const enoughOK = 5
 
 // coverage checks whether a run did what it was to do, as far as [PowerOf] cannot tell. A foreign history was to do
 // nothing, and the rules about faults apply only if some were planned.
-func coverage(rec Case) []CoverageRule {
+func coverage(rec facts.Record) []CoverageRule {
 	if rec.Info.Schema == "" {
 		return []CoverageRule{}
 	}
@@ -48,7 +49,7 @@ func coverage(rec Case) []CoverageRule {
 const onlyOurKills = "no node was killed by anything other than capsize"
 
 type coverer struct {
-	rec   Case
+	rec   facts.Record
 	kinds map[string]int // operations that succeeded, by function
 	nodes map[string]int // those of the load, by node
 	rules []CoverageRule
@@ -89,7 +90,7 @@ func (c *coverer) everyNode() {
 		}
 	}
 	if len(silent) > 0 {
-		c.rule(rulename.EveryNode, false, "no operation succeeded %s", endpointOf(c.rec.Info, Listed(silent, 9)).On())
+		c.rule(rulename.EveryNode, false, "no operation succeeded %s", facts.EndpointOf(c.rec.Info, Listed(silent, 9)).On())
 		return
 	}
 
@@ -106,9 +107,9 @@ func (c *coverer) faults() {
 	if len(strikes) == 0 {
 		return
 	}
-	effective := effects(c.rec.History)
+	effective := facts.EffectiveFaults(c.rec.History)
 	if len(effective) == 0 {
-		c.rule(rulename.SomeFault, false, "no fault took effect: %s", listIdle(idleFaults(c.rec)))
+		c.rule(rulename.SomeFault, false, "no fault took effect: %s", facts.ListIdle(facts.IdleFaults(c.rec)))
 		return
 	}
 	worked := 0
@@ -123,17 +124,17 @@ func (c *coverer) end() {
 	if len(c.rec.History.Strikes) > 0 && !c.rec.Info.Recovered {
 		c.rule(rulename.Recovered, false, "the cluster did not recover in time for the final reads")
 	}
-	if skipped := skippedKeys(c.rec); len(skipped) > 0 {
+	if skipped := facts.SkippedKeys(c.rec); len(skipped) > 0 {
 		c.rule(rulename.EveryKey, false, "the final reads were too slow to get to %s with acknowledged writes (%s)",
 			Counted(len(skipped), "key"), Listed(skipped, 3))
 		return
 	}
-	if queues := undrainedQueues(c.rec); len(queues) > 0 && c.rec.Info.FinalDrains {
+	if queues := facts.UndrainedQueues(c.rec); len(queues) > 0 && c.rec.Info.FinalDrains {
 		c.rule(rulename.EveryKey, false, "%s", describeUndrained(queues))
 		return
 	}
-	if keys := finalKeys(c.rec, 0); len(keys) > 0 && len(unreadKeys(c.rec)) == 0 {
-		read := len(slices.DeleteFunc(slices.Clone(keys), func(k *keyReads) bool { return !k.wasRead() }))
+	if keys := facts.FinalKeys(c.rec, 0); len(keys) > 0 && len(facts.UnreadKeys(c.rec)) == 0 {
+		read := len(slices.DeleteFunc(slices.Clone(keys), func(k *facts.KeyReads) bool { return !k.WasRead() }))
 		c.rule(rulename.EveryKey, true, "%s could be read after the load phase", prose.SomeOf(read, len(keys), "key"))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // soundRun returns a run that meets every rule: cutRun, with a final read of two keys on each node.
@@ -123,7 +124,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 		{Fault: "clock:one", State: history.Planned},
 	}}
 	want := "pause:one (it was not injected), clock:one (the load ended before the fault was due)"
-	if names := listIdle(idleFaults(Case{History: h})); names != want {
+	if names := facts.ListIdle(facts.IdleFaults(facts.Record{History: h})); names != want {
 		t.Errorf("%q", names)
 	}
 }
@@ -131,7 +132,7 @@ func TestFaultsWithoutEffectAreNamed(t *testing.T) {
 // TestAKilledRunCutItsFaultShort checks that nobody is told that such a fault had no effect: its evidence is taken at the end.
 func TestAKilledRunCutItsFaultShort(t *testing.T) {
 	h := history.History{Strikes: []history.Strike{{Fault: "pause:one", State: history.Injected, Began: 1, Start: 2}}}
-	if got := idleFaults(Case{History: h}); len(got) != 1 || !strings.Contains(got[0].reason, "the run ended before the fault had a measurable effect") {
+	if got := facts.IdleFaults(facts.Record{History: h}); len(got) != 1 || !strings.Contains(got[0].Reason, "the run ended before the fault had a measurable effect") {
 		t.Errorf("the reason is %q", got)
 	}
 	for status, notes := range map[string]int{"running": 0, "finished": 1} {

@@ -8,13 +8,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/crash"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
 // crashes returns the processes that ended, or failed in their log, although no fault had taken away their disk or
 // memory: one finding for each cause.
-func crashes(rec Case) []Finding {
+func crashes(rec facts.Record) []Finding {
 	// Two exits with the same code can be different bugs, and one must not hide the other.
 	type kind struct{ cause, crash string }
 	var kinds []kind // in the order of their first events
@@ -60,7 +61,7 @@ func showsFailure(e Event) bool {
 }
 
 // isFailure reports whether an event is a crash or a logged failure that counts against the system.
-func isFailure(e Event, rec Case) bool {
+func isFailure(e Event, rec facts.Record) bool {
 	if !showsFailure(e) {
 		return false
 	}
@@ -73,7 +74,7 @@ func isFailure(e Event, rec Case) bool {
 
 // isBeforeLoad reports whether an event happened during startup or the contract check. If the load never began, time 0 is the end of
 // the run, and in virtual time an event can have exactly that time.
-func isBeforeLoad(e Event, rec Case) bool {
+func isBeforeLoad(e Event, rec facts.Record) bool {
 	return e.At < 0 || rec.Info.Error != "" && rec.Info.Origin.IsZero() && rec.History.Duration() == 0
 }
 
@@ -102,7 +103,7 @@ func blamesSetup(message string, info RunInfo) bool {
 }
 
 // crashFinding describes the first of the events that have one cause.
-func crashFinding(cause string, events []Event, rec Case) Finding {
+func crashFinding(cause string, events []Event, rec facts.Record) Finding {
 	e := events[0]
 	f := Finding{Guarantee: StaysUp, Count: len(events), Log: e.Log, Impossible: -1, Ops: []OpResult{}, Faults: []int{}}
 
@@ -162,7 +163,7 @@ func causeOf(e Event) string {
 // excused reports whether a fault had taken away the disk or memory of a process that failed. That excuses neither a
 // data race nor a failed assertion. A damaged file excuses everything, and an I/O error excuses an assertion: that is one way to detect them.
 func excused(e Event, strikes []history.Strike) bool {
-	if damageIn(strikes).hadHit(e.Node, e.At) || assertsOnIOError(e, strikes) {
+	if facts.DamageIn(strikes).HadHit(e.Node, e.At) || assertsOnIOError(e, strikes) {
 		return true
 	}
 	return !nodelog.Unsound(e.Log) && slices.ContainsFunc(strikes, func(s history.Strike) bool {
@@ -180,7 +181,7 @@ func assertsOnIOError(e Event, strikes []history.Strike) bool {
 }
 
 // killed describes the processes that got a SIGKILL which capsize did not send, or returns "".
-func killed(rec Case) string {
+func killed(rec facts.Record) string {
 	var all []string
 	for _, e := range rec.Events {
 		if e.Kind == NodeKilled && e.At >= 0 && !excused(e, rec.History.Strikes) {

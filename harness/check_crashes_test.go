@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -159,7 +160,7 @@ func TestAPanicThatNamesAnOptionIsNoFinding(t *testing.T) {
 func TestAChildsCrashBeforeTheLoadIsAFindingIfTheClusterStarted(t *testing.T) {
 	crash := Event{At: -time.Second, Kind: ChildCrashed, Node: "n1", Text: "worker died of SIGABRT", Log: "no such option"}
 	for failure, want := range map[string]int{"": 1, "n1 exited during startup": 0} {
-		if found := crashes(Case{Events: []Event{crash}, Info: RunInfo{Error: failure}}); len(found) != want {
+		if found := crashes(facts.Record{Events: []Event{crash}, Info: RunInfo{Error: failure}}); len(found) != want {
 			t.Errorf("%q: the findings are %+v", failure, found)
 		}
 	}
@@ -230,7 +231,7 @@ func TestAnIOErrorExcusesOnlyTheAssertionsThatItCauses(t *testing.T) {
 }
 
 func TestACrashSaysWhetherItsNodeStayedDown(t *testing.T) {
-	found := crashes(Case{Events: []Event{
+	found := crashes(facts.Record{Events: []Event{
 		{At: 1, Kind: NodeCrashed, Node: "n1", Log: "FATAL no leader"},
 		{At: 2, Kind: NodeCrashed, Node: "n2", Log: "FATAL no log\nINFO closing"},
 		{At: 3, Kind: NodeStarted, Node: "n1"},

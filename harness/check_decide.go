@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
@@ -119,7 +120,7 @@ func (res *Results) holdTo() bool {
 		if f.Erased {
 			continue
 		}
-		f.Promised = f.Guarantee == "" || isOperational(f.Guarantee) || f.Excluded == nil && f.Breaks(res.Promises) != ""
+		f.Promised = f.Guarantee == "" || facts.IsOperational(f.Guarantee) || f.Excluded == nil && f.Breaks(res.Promises) != ""
 		f.Required = f.Breaks(res.Require.Violable()) != ""
 	}
 
@@ -127,18 +128,18 @@ func (res *Results) holdTo() bool {
 	for i := range res.Findings {
 		res.Findings[i].Rank = i
 	}
-	if res.Recorded != nil && res.Recorded.facts().isRun() {
+	if res.Recorded != nil && res.Recorded.facts().IsRun() {
 		slices.SortStableFunc(res.Findings, func(a, b Finding) int {
-			return cmp.Or(classOf(&a)-classOf(&b), cmp.Compare(cmp.Or(a.At, never), cmp.Or(b.At, never)))
+			return cmp.Or(classOf(&a)-classOf(&b), cmp.Compare(cmp.Or(a.At, facts.Never), cmp.Or(b.At, facts.Never)))
 		})
 	}
-	return len(res.Findings) > 0 && isViolation(&res.Findings[0])
+	return len(res.Findings) > 0 && facts.IsViolation(&res.Findings[0])
 }
 
 // classOf sorts findings: first what breaks a promise or a requirement, and of that, lost data.
 func classOf(f *Finding) int {
 	class := 0
-	if !isViolation(f) {
+	if !facts.IsViolation(f) {
 		class = 2
 	}
 	if f.Guarantee != Durable {
@@ -146,9 +147,6 @@ func classOf(f *Finding) int {
 	}
 	return class
 }
-
-// isViolation reports whether the finding breaks a promise or a requirement.
-func isViolation(f *Finding) bool { return f.Promised || f.Required }
 
 // undecided says what could not be decided of the guarantees that the history is held to, or returns "".
 func (res *Results) undecided() string {
@@ -193,7 +191,7 @@ func (res *Results) checked(g Guarantee) bool {
 // broken returns the reason for an invalid verdict.
 func (res *Results) broken(f Finding) string {
 	switch {
-	case f.Guarantee == "" || isOperational(f.Guarantee):
+	case f.Guarantee == "" || facts.IsOperational(f.Guarantee):
 		return f.Summary
 	case res.Target == "" && !f.Required:
 		return fmt.Sprintf("%s, which violates the %s guarantee", f.Summary, f.Breaks(res.Promises))
@@ -220,18 +218,6 @@ func (res *Results) allowed(f Finding) string {
 		return fmt.Sprintf("%s, but %s makes no promise about its data", f.Summary, res.Target)
 	}
 	return fmt.Sprintf("%s, but %s promises only %s", f.Summary, res.Target, strings.Join(prose.Words(res.Promises), ", "))
-}
-
-// isMajority reports whether some nodes are more than half of all. With roles, the nodes of each role count by themselves, because a
-// role does not hold copies of another role's data.
-func isMajority(nodes []string, info RunInfo) bool {
-	if len(info.Roles) == 0 {
-		return 2*len(slices.Compact(slices.Sorted(slices.Values(nodes)))) > len(info.Nodes)
-	}
-	return slices.ContainsFunc(info.Roles, func(role Role) bool {
-		spared := slices.DeleteFunc(slices.Clone(role.Nodes), func(node string) bool { return slices.Contains(nodes, node) })
-		return 2*len(spared) < len(role.Nodes)
-	})
 }
 
 // BrokenPromise returns the promise that a finding breaks, or "". Among several, it prefers the guarantee that the finding's check is

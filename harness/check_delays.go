@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -37,7 +38,7 @@ func eventualPromises(checker Checker) []Guarantee {
 
 // assumePromises returns the record with the promises that its history is held to. An application that has said that it applies writes
 // later is not assumed to show them at once.
-func (res *Results) assumePromises(rec Case, checker Checker) Case {
+func (res *Results) assumePromises(rec facts.Record, checker Checker) facts.Record {
 	deferred := slices.IndexFunc(rec.Events, func(e Event) bool { return e.Kind == WritesDeferred })
 	if deferred < 0 || rec.Info.Application == nil || len(rec.Info.Promises) > 0 {
 		return rec
@@ -52,7 +53,7 @@ func (res *Results) assumePromises(rec Case, checker Checker) Case {
 }
 
 // judgeDelays handles the findings of an application that were over by the final reads. They are a note if its promises allow them.
-func (res *Results) judgeDelays(rec Case, checker Checker) {
+func (res *Results) judgeDelays(rec facts.Record, checker Checker) {
 	delays, knowsDelays := checker.(delayChecker)
 	main := &res.Checks[0]
 	if rec.Info.Application == nil || !knowsDelays || main.Verdict != Invalid {
@@ -76,7 +77,7 @@ func (res *Results) judgeDelays(rec Case, checker Checker) {
 }
 
 // noteStaleCache names the other cause of a lost write, if a register has kept an older value. Requests cannot tell the two apart.
-func (res *Results) noteStaleCache(rec Case) {
+func (res *Results) noteStaleCache(rec facts.Record) {
 	returnedValue := func(op OpResult) bool {
 		_, isValue := op.Output.(int64)
 		return isValue && op.Access == history.Reads

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -21,7 +22,7 @@ const enoughWrites = 5
 
 // judgeFailover notes if the faults stopped the cluster's writes and none lasted until they resumed. The verdict stays, because a system
 // need not have a failover at all.
-func (res *Results) judgeFailover(rec Case) {
+func (res *Results) judgeFailover(rec facts.Record) {
 	stalls := 0
 	var longest time.Duration
 	for _, s := range rec.History.Strikes {
@@ -32,7 +33,7 @@ func (res *Results) judgeFailover(rec Case) {
 		case res.failedOver(s, rec):
 			res.Failover = failoverObserved
 			return
-		case !isPartial(s, rec.Info) && sparesMajority(s, rec) && stopsWrites(s, rec.History):
+		case !facts.IsPartial(s, rec.Info) && facts.SparesMajority(s, rec) && stopsWrites(s, rec.History):
 			stalls++
 			longest = max(longest, s.Heal-s.Start)
 		}
@@ -49,7 +50,7 @@ func (res *Results) judgeFailover(rec Case) {
 }
 
 // failedOver reports whether another node became the leader during a fault, or the other nodes' writes resumed after an outage.
-func (res *Results) failedOver(s history.Strike, rec Case) bool {
+func (res *Results) failedOver(s history.Strike, rec facts.Record) bool {
 	tookOver := func(e Event) bool {
 		return e.Kind == NodeLeads && e.At > s.Began && e.At <= s.Heal && !slices.Contains(s.Nodes, e.Node)
 	}
@@ -58,7 +59,7 @@ func (res *Results) failedOver(s history.Strike, rec Case) bool {
 	}
 
 	unavailable := res.fault(s.ID).NoAnswerWrites.Others
-	hadOutage := unavailable != nil && *unavailable*float64(s.Heal-s.Start) >= float64(patience)
+	hadOutage := unavailable != nil && *unavailable*float64(s.Heal-s.Start) >= float64(facts.Patience)
 	return hadOutage && writesBeside(s, rec.History, secondHalf(s), s.Heal) > 0
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // partitionedRun returns a run in which n2 writes every 100 ms, and fails from 3 s until a time. A fault lasts from 3 s to 6 s.
@@ -43,7 +44,7 @@ func TestFaultsThatAreTooShortForAFailoverAreNoted(t *testing.T) {
 		"no majority remains": {partitionedRun(6*time.Second, partition, "n1", "n3"), ""},
 		"clock skew":          {partitionedRun(6*time.Second, history.Effects{ShiftsClocks: true}, "n1"), ""},
 	} {
-		res := Results{Faults: faultResults(c.rec.History)}
+		res := Results{Faults: facts.FaultResults(c.rec.History)}
 		res.measure(c.rec.History, c.rec.Info)
 		res.judgeFailover(c.rec.facts())
 		if res.Failover != c.want || (len(res.Notes) > 0) != (c.want == failoverMissing) {

@@ -5,11 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
 // noteFinalWait says how long the final reads waited for the writes that are reported as lost.
-func (res *Results) noteFinalWait(rec Case) {
+func (res *Results) noteFinalWait(rec facts.Record) {
 	isLoss := func(f Finding) bool { return !f.Erased && f.Breaks([]Guarantee{Durable}) != "" }
 	if rec.Info.FinalRepeats == 0 || !slices.ContainsFunc(res.Findings, isLoss) {
 		return

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 )
 
@@ -29,7 +30,7 @@ func logsNoSpace(e Event, strikes []history.Strike) bool {
 
 // outOfSpace reports whether an event is the failure of a process whose disk was too small. That says nothing about the
 // system. It excuses neither a data race nor a failed assertion.
-func outOfSpace(e Event, rec Case) bool {
+func outOfSpace(e Event, rec facts.Record) bool {
 	if !showsFailure(e) || nodelog.Unsound(e.Log) {
 		return false
 	}
@@ -39,7 +40,7 @@ func outOfSpace(e Event, rec Case) bool {
 }
 
 // fullDisks describes the nodes that ran out of disk space although no fault filled their disks, or returns "".
-func fullDisks(rec Case) string {
+func fullDisks(rec facts.Record) string {
 	var all []string
 	described := map[string]bool{}
 	for _, e := range rec.Events {

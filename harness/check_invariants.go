@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/invariant"
 )
 
 // judgeInvariants adds a finding for each invariant that has failed.
-func (res *Results) judgeInvariants(rec Case) {
+func (res *Results) judgeInvariants(rec facts.Record) {
 	res.Invariants = rec.Info.Invariants
 	for _, result := range res.Invariants {
 		if result.Verdict == Invalid {
@@ -36,7 +37,7 @@ func (res *Results) invariantDoubt() (doubt string) {
 }
 
 // invariantFinding has no guarantee, because a user's own rule always applies.
-func invariantFinding(r InvariantResult, rec Case) Finding {
+func invariantFinding(r InvariantResult, rec facts.Record) Finding {
 	stillFailed := "still failed " + HowLong(r.Waited) + " after the load."
 	explanation := "The check " + stillFailed
 	switch {

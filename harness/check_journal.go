@@ -6,16 +6,17 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
 
 // noteJournal says whether the first finding after a simulated power loss depends on the disk's journal.
-func (res *Results) noteJournal(rec Case) {
+func (res *Results) noteJournal(rec facts.Record) {
 	powerLoss := firstPowerLoss(rec.History)
 	isSimulatedServer := rec.Info.Runtime == VirtualRuntime && len(rec.Info.Servers()) > 0
-	if powerLoss == never || !isSimulatedServer || rec.Info.Tuning[replay.JournalParameter] != "" {
+	if powerLoss == facts.Never || !isSimulatedServer || rec.Info.Tuning[replay.JournalParameter] != "" {
 		return
 	}
 	mayFollow := func(f Finding) bool {
@@ -34,9 +35,9 @@ func (res *Results) noteJournal(rec Case) {
 	res.Notes = append(res.Notes, res.journalNote())
 }
 
-// firstPowerLoss returns when a node first lost power, or [never].
+// firstPowerLoss returns when a node first lost power, or [Never].
 func firstPowerLoss(h history.History) time.Duration {
-	first := never
+	first := facts.Never
 	for _, s := range h.Strikes {
 		if s.Struck() && s.Effects.LosesPower() {
 			first = min(first, s.Began)

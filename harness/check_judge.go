@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
@@ -22,7 +23,7 @@ func Judge(ctx context.Context, recorded Recorded, checker Checker, budget Budge
 	if rec.Info.Accesses == nil {
 		rec.Info.Accesses = AccessesOf(checker)
 	}
-	rec.History = annotate(rec.Info, rec.History)
+	rec.History = facts.Annotate(rec.Info, rec.History)
 	rec.History.Strikes = discountOutOfReach(rec)
 
 	res := newResults(rec)
@@ -34,14 +35,14 @@ func Judge(ctx context.Context, recorded Recorded, checker Checker, budget Budge
 	var counting sync.WaitGroup
 	counting.Go(func() {
 		res.count(rec.History)
-		res.Faults = faultResults(rec.History)
+		res.Faults = facts.FaultResults(rec.History)
 		res.recordSurvivors(rec)
-		res.Regions = regionResults(rec)
-		rules = coverage(withoutDamagedNodes(rec))
+		res.Regions = facts.RegionResults(rec)
+		rules = coverage(facts.WithoutDamagedNodes(rec))
 	})
 
 	// 2. Find the anomalies in the history, and mark those that a permitted loss or a damaged node explains.
-	data := rec.withoutRequests()
+	data := rec.WithoutRequests()
 	verdict := res.runChecks(ctx, data, checker, budget)
 	res.account(data, res.Checks[0], verdict.Ledger.Entries())
 	res.accountForRequests(rec)
@@ -54,10 +55,10 @@ func Judge(ctx context.Context, recorded Recorded, checker Checker, budget Budge
 	// 3. Add what the nodes themselves reported.
 	res.Findings = append(res.Findings, crashes(rec)...)
 	res.Findings = append(res.Findings, consensus(withoutDamagedEvents(rec))...)
-	res.Reached = reached(rec.Events)
+	res.Reached = facts.PlacesReached(rec.Events)
 
 	// 4. Measure availability, for which the findings say which responses were wrong, and hold the system to its figures.
-	baseline := res.measure(withoutDamagedClients(rec.History), rec.Info)
+	baseline := res.measure(facts.WithoutDamagedClients(rec.History), rec.Info)
 	res.MeasureServed(rec.History, rec.Info)
 	res.judgeTiming(rec, baseline)
 	res.judgeOutages(rec)
@@ -95,7 +96,7 @@ func Judge(ctx context.Context, recorded Recorded, checker Checker, budget Budge
 }
 
 // newResults returns results with what they repeat from the record.
-func newResults(rec Case) Results {
+func newResults(rec facts.Record) Results {
 	h, info := rec.History, rec.Info
 	return Results{
 		Schema: ResultsSchema, Run: info.ID, Target: info.Target, Workload: info.Workload, Seed: info.Seed,
@@ -117,7 +118,7 @@ func (res *Results) noteInterruption(ctx context.Context) {
 }
 
 // noteEvents adds the notes about what happened during the run.
-func (res *Results) noteEvents(rec Case) {
+func (res *Results) noteEvents(rec facts.Record) {
 	for _, e := range rec.Events {
 		if e.Kind == Noticed {
 			res.Notes = append(res.Notes, eventNote(e))
@@ -129,15 +130,15 @@ func (res *Results) noteEvents(rec Case) {
 	if full := fullDisks(rec); full != "" {
 		res.Notes = append(res.Notes, full)
 	}
-	if still := stillness(rec.Events); still != "" {
+	if still := facts.Stalls(rec.Events); still != "" {
 		res.Notes = append(res.Notes, still)
 	}
 }
 
 // runChecks adds the checks of the history and their findings. It returns the verdict of the main check.
-func (res *Results) runChecks(ctx context.Context, rec Case, checker Checker, budget Budget) Verdict {
-	if mustConverge(rec.Info, checker) {
-		rec.History = withoutSilentReplicas(rec.History)
+func (res *Results) runChecks(ctx context.Context, rec facts.Record, checker Checker, budget Budget) Verdict {
+	if facts.MustConverge(rec.Info, checker) {
+		rec.History = facts.WithoutSilentReplicas(rec.History)
 	}
 	rec.History = res.doubtRejections(rec)
 	rec.History = res.doubtPages(rec)
@@ -145,7 +146,7 @@ func (res *Results) runChecks(ctx context.Context, rec Case, checker Checker, bu
 	res.Phrases = map[string]Phrase{} // never nil, which marks the results of earlier versions
 	maps.Copy(res.Phrases, verdict.Phrases)
 	res.add(narrowedTo(check, rec.Info), verdict.Anomalies, rec.History.Strikes)
-	if mustConverge(rec.Info, checker) && !onlyConverges(checker) {
+	if facts.MustConverge(rec.Info, checker) && !facts.OnlyConverges(checker) {
 		res.judgeConvergence(ctx, rec, checker, budget)
 	}
 	if causal := Causality(checker); causal != nil && slices.Contains(slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees), Causal) {
@@ -154,7 +155,7 @@ func (res *Results) runChecks(ctx context.Context, rec Case, checker Checker, bu
 	}
 	res.withdrawUnproven(rec)
 	res.findCorruptValues(rec.History)
-	if rec.isRun() {
+	if rec.IsRun() {
 		res.showEarliest(rec.History)
 	}
 	res.excuseLosses(ctx, rec, checker, budget)
@@ -162,14 +163,14 @@ func (res *Results) runChecks(ctx context.Context, rec Case, checker Checker, bu
 }
 
 // mainCheck checks the guarantee of the checker itself.
-func mainCheck(ctx context.Context, rec Case, checker Checker, budget Budget) (Check, Verdict) {
-	if onlyConverges(checker) {
+func mainCheck(ctx context.Context, rec facts.Record, checker Checker, budget Budget) (Check, Verdict) {
+	if facts.OnlyConverges(checker) {
 		return checkConvergence(ctx, rec, checker, budget)
 	}
 	h := rec.History
 	// Final operations that change the state, such as dequeues, count in every round.
-	if mustConverge(rec.Info, checker) || rec.Info.FinalRepeats > 0 && Convergence(checker) != nil {
-		h = lastAnswers(h)
+	if facts.MustConverge(rec.Info, checker) || rec.Info.FinalRepeats > 0 && Convergence(checker) != nil {
+		h = facts.LastAnswers(h)
 	}
 	if h.Order == history.RealTime { // otherwise the verdict is derived from weaker guarantees
 		ctx = withNeeded(ctx, slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
@@ -168,7 +169,7 @@ func TestFaultResults(t *testing.T) {
 		history.Strike{ID: 2, State: history.Skipped, Detail: "no leader is known", Began: 6 * time.Second},
 		history.Strike{ID: 3, State: history.Broken, Error: "injection failed: no hands", Began: 7 * time.Second},
 		history.Strike{ID: 4, State: history.Injected, Start: 9 * time.Second, Began: 9 * time.Second})
-	got := faultResults(h)
+	got := facts.FaultResults(h)
 	if len(got) != 4 {
 		t.Fatalf("%d faults came to their time, expected 4: %+v", len(got), got)
 	}
@@ -193,7 +194,7 @@ func TestAnOperationWithoutAnEndOverlapsWhereItBegan(t *testing.T) {
 	call(&h, "read", "n1", time.Second, 9*time.Second, history.Info)
 	call(&h, "read", "n1", 3*time.Second, 4*time.Second, history.OK).Final = true
 	struckBetween(&h, 2*time.Second, 5*time.Second)
-	if got := exposures(h); len(got) != 1 || got[0].concurrentOps != 2 {
+	if got := facts.Exposures(h); len(got) != 1 || got[0].ConcurrentOps != 2 {
 		t.Errorf("%v operations overlapped, expected 2", got)
 	}
 }

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // judgeLag reports a replica that had stopped catching up when the cluster's time to recover was over.
-func (res *Results) judgeLag(rec Case) {
-	healed, ok := lastHeal(rec.History)
+func (res *Results) judgeLag(rec facts.Record) {
+	healed, ok := facts.LastHeal(rec.History)
 	if !ok || rec.Info.Recovered {
 		return
 	}
@@ -41,7 +42,7 @@ func isFatal(lag Event) bool { return lag.Log != "" }
 
 // longestLag returns the longest stall since the wait began, among the replicas that were still behind after the test of recovery.
 // A replica that had stopped with an error by then comes first.
-func longestLag(rec Case, waitBegan time.Duration) (longest Event, found bool) {
+func longestLag(rec facts.Record, waitBegan time.Duration) (longest Event, found bool) {
 	isStillBehind := map[string]bool{}
 	for _, e := range slices.Backward(rec.Events) {
 		if e.Kind != NodeLags || e.At <= waitBegan {
@@ -66,7 +67,7 @@ func longestLag(rec Case, waitBegan time.Duration) (longest Event, found bool) {
 // doubtAboutStall says why a replica may only have paused, or returns "". To count as stuck, it must have made no progress for as long as
 // an outage must last, after the two failovers that the deadlines allow. Retries back off while they fail, so a pause may also last as
 // long as a fault, or as the wait before it.
-func doubtAboutStall(rec Case, lag Event, waitBegan time.Duration) string {
+func doubtAboutStall(rec facts.Record, lag Event, waitBegan time.Duration) string {
 	timeToRecover := minOutage + 2*rec.Info.ExpectedFailover
 	waitedBefore := lag.At - lag.For - waitBegan
 	possiblePause := max(timeToRecover, waitedBefore)
@@ -83,18 +84,18 @@ func doubtAboutStall(rec Case, lag Event, waitBegan time.Duration) string {
 }
 
 // excuseForLag says which fault was allowed to leave a replica unable to catch up, or returns "".
-func excuseForLag(rec Case, node string) string {
-	if damageIn(rec.History.Strikes).has(node) {
+func excuseForLag(rec facts.Record, node string) string {
+	if facts.DamageIn(rec.History.Strikes).Has(node) {
 		return "the files of " + node + " were damaged"
 	}
 	for _, s := range rec.History.Strikes {
 		// A leader need not send entries again that the replica has acknowledged.
-		if s.Struck() && wipes(s.Effects) && slices.Contains(s.Nodes, node) {
+		if s.Struck() && facts.Wipes(s.Effects) && slices.Contains(s.Nodes, node) {
 			return "the disk of " + node + " was wiped"
 		}
 	}
 	for _, e := range rec.Info.Exclusions {
-		if slices.ContainsFunc(excludedBy(e, rec), func(l loss) bool { return slices.Contains(l.strike.Nodes, node) }) {
+		if slices.ContainsFunc(facts.ExcludedBy(e, rec), func(l facts.Loss) bool { return slices.Contains(l.Strike.Nodes, node) }) {
 			return fmt.Sprintf("the promises of %s do not cover %s", rec.Info.Target, e)
 		}
 	}

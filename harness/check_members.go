@@ -1,6 +1,8 @@
 package harness
 
-import "slices"
+import (
+	"slices"
+)
 
 // ClientsOnAllMembers is the [CoverageRule] that is not met if some members of the cluster had no clients, by a mistake in the plan.
 const ClientsOnAllMembers = "clients used every member of the cluster"

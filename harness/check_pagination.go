@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // minPageSize is 2 because a collection that keeps only one element has lost the others.
@@ -15,7 +16,7 @@ const readsWereWhole = "no read was cut off by pagination"
 
 // paginatedKeys returns the keys of an application whose last read lacks an acknowledged element, although no read of any key, during or
 // before the load, was longer. size is the length of those reads. A key with a shorter read has room on its page, so its losses are real.
-func paginatedKeys(rec Case) (keys map[string]bool, size int) {
+func paginatedKeys(rec facts.Record) (keys map[string]bool, size int) {
 	if rec.Info.Application == nil {
 		return nil, 0
 	}
@@ -45,7 +46,7 @@ func paginatedKeys(rec Case) (keys map[string]bool, size int) {
 }
 
 // doubtPages returns the history to check, in which the reads of paginated keys have failed. The run then cannot be valid.
-func (res *Results) doubtPages(rec Case) history.History {
+func (res *Results) doubtPages(rec facts.Record) history.History {
 	h := rec.History
 	keys, size := paginatedKeys(rec)
 	if len(keys) == 0 {

@@ -8,18 +8,6 @@ import (
 	"strings"
 )
 
-// reached returns the places that the service marks and got to in this run, each once.
-func reached(events []Event) []string {
-	var places []string
-	for _, e := range events {
-		if e.Kind == Reached {
-			places = append(places, e.Text)
-		}
-	}
-	slices.Sort(places)
-	return slices.Compact(places)
-}
-
 // Places counts in how many runs a service got to each place that it marks. A search that never gets to a rare place has not tested
 // what happens there.
 type Places map[string]int

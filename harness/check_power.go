@@ -7,12 +7,13 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // measurePower adds what the run would have noticed to the conditions for a valid verdict. After a broken promise it
 // does not matter, and without a decision there is nothing to measure.
-func (res *Results) measurePower(ctx context.Context, rec Case, verdict Verdict) {
+func (res *Results) measurePower(ctx context.Context, rec facts.Record, verdict Verdict) {
 	if res.holdTo() || res.Checks[0].Verdict == Unknown || CheckOptionsOf(ctx).SkipPower {
 		return
 	}
@@ -52,7 +53,7 @@ func (res *Results) measurePower(ctx context.Context, rec Case, verdict Verdict)
 
 // needsPower reports whether the verdict depends on the detection power. That of a history file does not, because others chose what it
 // records. For a run with findings, see [Results.requireSensitivity].
-func (res *Results) needsPower(rec Case) bool {
+func (res *Results) needsPower(rec facts.Record) bool {
 	return rec.Info.Schema != "" && (len(res.Findings) == 0 || res.Require.Given())
 }
 
@@ -94,7 +95,7 @@ func (res *Results) requireSensitivity(rule CoverageRule) {
 // concerns reports whether a kind of violations can break what the history is held to. A system that only has to keep
 // what was written may return old values.
 func (res *Results) concerns(kind string) bool {
-	mayBeReordered := kind == Reordered && res.Recorded != nil && res.Recorded.facts().isRun() && res.Recorded.Info.Application != nil
+	mayBeReordered := kind == Reordered && res.Recorded != nil && res.Recorded.facts().IsRun() && res.Recorded.Info.Application != nil
 	if kind != StaleRead && kind != MissedWrite && !mayBeReordered {
 		return true
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -36,7 +37,7 @@ func Open(folder store.Folder) (Recorded, error) {
 	if rec.History.Strikes, err = history.ReadStrikesFile(folder.Path(store.FaultsFile)); err != nil {
 		return rec, err
 	}
-	rec.History = annotate(rec.Info, rec.History)
+	rec.History = facts.Annotate(rec.Info, rec.History)
 	rec.History.Retention = history.KeepsRecords
 	if rec.Info.Retention {
 		rec.History.Retention = history.DiscardsRecords
@@ -68,19 +69,6 @@ func readHistory(path string) (history.History, error) {
 	return history.ReadJSONL(file, path)
 }
 
-// annotate returns a history whose operations have the properties that run.json records once for all of them.
-func annotate(info RunInfo, h history.History) history.History {
-	if info.Routed {
-		h = h.WithRouting()
-	}
-	return h.WithAccesses(info.Accesses)
-}
-
-// endpointOf returns where the requests of a node's clients entered the cluster.
-func endpointOf(info RunInfo, node string) history.Endpoint {
-	return history.Endpoint{Node: node, Routed: info.Routed}
-}
-
 func isLeftOut(all Omissions, f string) bool {
 	return slices.ContainsFunc(all, func(o Omission) bool { return o.F == f })
 }
@@ -93,21 +81,9 @@ func leftOutOperations(all Omissions) []string {
 	return fs
 }
 
-// Case is everything that a verdict depends on: the files of a run, or only a history that another tool has recorded.
-type Case struct {
-	Info    RunInfo
-	History history.History
-	Events  []Event
-	// Claimed is true for a run of the first release, whose targets did not promise to recover.
-	Claimed bool
-}
-
-// isRun reports whether capsize recorded the history. The times of any other may be missing, or not comparable.
-func (rec Case) isRun() bool { return rec.Info.Schema != "" }
-
 // facts returns the run as the judge reads it.
-func (rec Recorded) facts() Case {
-	return Case{Info: rec.Info, History: rec.History, Events: rec.Events, Claimed: rec.claimed}
+func (rec Recorded) facts() facts.Record {
+	return facts.Record{Info: rec.Info, History: rec.History, Events: rec.Events, Claimed: rec.claimed}
 }
 
 // WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
@@ -25,7 +26,7 @@ type lapse struct {
 
 // judgeRecovery requires that the cluster worked at the end of the run, that no replica was stuck, and that every key could be read. If
 // not, it adds a finding. The run is inconclusive instead if the system may not be to blame.
-func (res *Results) judgeRecovery(rec Case) {
+func (res *Results) judgeRecovery(rec facts.Record) {
 	if rec.Info.UnderLoad.Timeout > 0 && !res.judgeUnderLoad(rec) {
 		return
 	}
@@ -33,18 +34,18 @@ func (res *Results) judgeRecovery(rec Case) {
 		res.judgeUntestedRecovery(rec)
 		return
 	}
-	if _, healed := lastHeal(rec.History); !healed {
+	if _, healed := facts.LastHeal(rec.History); !healed {
 		res.requireRecoveryEvidence("no fault was injected")
 	}
 
-	normal := normalServiceOf(rec.History, rec.Info)
-	if o, found := firstFailing(normal.shortfalls(rec.Info.Recovery.Attempts)); found {
+	normal := facts.NormalServiceOf(rec.History, rec.Info)
+	if o, found := facts.FirstFailing(normal.Shortfalls(rec.Info.Recovery.Attempts)); found {
 		res.addLapse(rec, outageLapse(rec, o, normal))
 		return
 	}
 	res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.AvailableAtEnd, Met: true, Detail: "the nodes served clients as they had before"})
 	res.judgeLag(rec)
-	if unread := unreadKeys(rec); len(unread) > 0 {
+	if unread := facts.UnreadKeys(rec); len(unread) > 0 {
 		res.addLapse(rec, unreadLapse(rec, unread))
 	}
 }
@@ -56,35 +57,10 @@ func (res *Results) requireRecoveryEvidence(why string) {
 	}
 }
 
-// lastHeal returns when the last fault was healed, including a restart that it needed. It returns false if there was no fault, or if one
-// was never healed.
-func lastHeal(h history.History) (at time.Duration, healed bool) {
-	for _, s := range h.Strikes {
-		if !s.Struck() {
-			continue
-		}
-		if s.State != history.Healed {
-			return 0, false
-		}
-		at = max(at, s.End, s.Restarted)
-		healed = true
-	}
-	return at, healed
-}
-
-// firstFailing returns the first shortfall in which an operation failed. In the others the workload made no suitable call.
-func firstFailing(shortfalls []shortfall) (shortfall, bool) {
-	i := slices.IndexFunc(shortfalls, func(o shortfall) bool { return o.Failures > 0 })
-	if i < 0 {
-		return shortfall{}, false
-	}
-	return shortfalls[i], true
-}
-
-func (res *Results) addLapse(rec Case, l lapse) {
+func (res *Results) addLapse(rec facts.Record, l lapse) {
 	f := l.finding
 	excuse := cmp.Or(excuseForOutage(rec), res.UnreliableTiming, l.doubt)
-	if _, healed := lastHeal(rec.History); excuse != "" || !healed {
+	if _, healed := facts.LastHeal(rec.History); excuse != "" || !healed {
 		unmet := CoverageRule{Rule: l.rule, Detail: f.Summary}
 		if excuse != "" {
 			unmet.Detail += "; however, " + excuse
@@ -105,19 +81,19 @@ func (res *Results) addLapse(rec Case, l lapse) {
 	res.Findings = append(res.Findings, f)
 }
 
-func outageLapse(rec Case, o shortfall, normal normalService) lapse {
+func outageLapse(rec facts.Record, o facts.Shortfall, normal facts.NormalService) lapse {
 	operation := "read"
 	if o.Writes {
 		operation = "write"
 	}
-	endpoint := endpointOf(rec.Info, o.Node)
+	endpoint := facts.EndpointOf(rec.Info, o.Node)
 	subject := endpoint.Did("still served no " + operation + "s")
-	if o.everywhere {
+	if o.Everywhere {
 		subject = operation + "s still failed"
 	}
 
 	l := lapse{rule: rulename.AvailableAtEnd, doubt: doubtAbout(o.LastFailure)}
-	if !o.everywhere && !normal.showsReplicas(o.Writes) {
+	if !o.Everywhere && !normal.ShowsReplicas(o.Writes) {
 		l.doubt = "the first fault came too early to show whether a healthy replica serves " + operation + "s"
 	}
 	l.finding = Finding{
@@ -128,44 +104,44 @@ func outageLapse(rec Case, o shortfall, normal normalService) lapse {
 	return l
 }
 
-func explainOutage(o shortfall, endpoint history.Endpoint, operation string) string {
+func explainOutage(o facts.Shortfall, endpoint history.Endpoint, operation string) string {
 	before := fmt.Sprintf("%s had served %ss before", cmp.Or(o.Node, "The system"), operation)
 	others := " Other nodes did."
 	if endpoint.Routed && o.Node != "" {
 		before = "Earlier, " + endpoint.Did("had served "+operation+"s")
 		others = " It did serve the clients of other nodes."
 	}
-	if o.everywhere {
+	if o.Everywhere {
 		others = ""
 	}
 	return fmt.Sprintf("%s. From %s to %s, it was sent %s, and served none.%s",
 		before, At(o.FailingSince), At(o.LastFailure.End), Counted(o.Failures, operation), others)
 }
 
-func unreadLapse(rec Case, unread []*keyReads) lapse {
+func unreadLapse(rec facts.Record, unread []*facts.KeyReads) lapse {
 	first := unread[0]
-	failure := failureOf(first.lastFailure, rec.Info.OpTimeout)
-	subject := first.name()
+	failure := facts.FailureOf(first.LastFailure, rec.Info.OpTimeout)
+	subject := first.Name()
 	if len(unread) > 1 {
 		subject += " and " + Counted(len(unread)-1, "other key")
 	}
 
 	l := lapse{rule: rulename.EveryKey, doubt: doubtAbout(failure)}
-	if d := damageIn(rec.History.Strikes); len(d) > 0 {
-		l.doubt = "its only copy may have been on " + d.subject()
+	if d := facts.DamageIn(rec.History.Strikes); len(d) > 0 {
+		l.doubt = "its only copy may have been on " + d.Subject()
 	}
 	l.finding = Finding{
-		Name: "unreadable key", Key: first.lastFailure.Key, Count: len(unread),
-		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), describeFailure(failure, first.lastFailure.Endpoint())),
+		Name: "unreadable key", Key: first.LastFailure.Key, Count: len(unread),
+		Summary: fmt.Sprintf("%s still could not be read %s: %s", subject, howLate(rec, failure.End), describeFailure(failure, first.LastFailure.Endpoint())),
 		Explanation: fmt.Sprintf("The cluster serves other requests, but %s of %s failed, so its acknowledged writes may be lost.",
-			Counted(first.failures, "final read"), first.name()),
+			Counted(first.Failures, "final read"), first.Name()),
 	}
 	return l
 }
 
 // howLate says when an operation failed, as in "31 s after the last fault healed".
-func howLate(rec Case, at time.Duration) string {
-	healed, ok := lastHeal(rec.History)
+func howLate(rec facts.Record, at time.Duration) string {
+	healed, ok := facts.LastHeal(rec.History)
 	if !ok {
 		return "at the end of the run"
 	}
@@ -178,22 +154,7 @@ func describeFailure(f FailedOperation, endpoint history.Endpoint) string {
 	if endpoint.Node != "" {
 		text += " " + endpoint.On()
 	}
-	return text + " " + describeOutcome(f)
-}
-
-// describeOutcome says how the operation ended, as in "failed (connection refused)".
-func describeOutcome(f FailedOperation) string {
-	text := "failed"
-	switch {
-	case f.TimedOut:
-		text = "timed out"
-	case f.Malformed:
-		text = "got a malformed response"
-	}
-	if f.Error != "" {
-		text += " (" + strings.TrimPrefix(f.Error, ErrNotApplied.Error()+": ") + ")"
-	}
-	return text
+	return text + " " + facts.DescribeOutcome(f)
 }
 
 func doubtAbout(f FailedOperation) string {
@@ -204,26 +165,26 @@ func doubtAbout(f FailedOperation) string {
 }
 
 // excuseForOutage says why the system need not work at the end of a run, or returns "".
-func excuseForOutage(rec Case) string {
+func excuseForOutage(rec facts.Record) string {
 	switch {
 	case killed(rec) != "":
 		return "a process was killed by something other than capsize"
-	case len(majorityWipes(rec)) > 0:
+	case len(facts.MajorityWipes(rec)) > 0:
 		return "the disks of a majority of the nodes were wiped"
 	}
-	return cmp.Or(fullDisks(rec), damageIn(rec.History.Strikes).indispensable(rec), needsOperator(rec))
+	return cmp.Or(fullDisks(rec), indispensable(facts.DamageIn(rec.History.Strikes), rec), needsOperator(rec))
 }
 
 // needsOperator says why the system may be waiting for an operator, or returns "". The faults need not overlap, because a node that
 // was restarted may not have rejoined when the next one fails.
-func needsOperator(rec Case) string {
+func needsOperator(rec facts.Record) string {
 	var affected []string
 	for _, s := range rec.History.Strikes {
 		if s.Struck() {
 			affected = append(affected, s.Nodes...)
 		}
 	}
-	if rec.Info.ManualRecovery == "" || !isMajority(affected, rec.Info) {
+	if rec.Info.ManualRecovery == "" || !facts.IsMajority(affected, rec.Info) {
 		return ""
 	}
 	return "the faults hit a majority of the nodes, after which the system may need an operator (" + rec.Info.ManualRecovery + ")"

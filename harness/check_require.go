@@ -1,6 +1,10 @@
 package harness
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+)
 
 // Met says of each requirement of the user, as [Needs] writes it, whether the run met it. A run without a verdict met none.
 func (res *Results) Met() map[string]Validity {
@@ -12,7 +16,7 @@ func (res *Results) Met() map[string]Validity {
 		case g == Nothing:
 		case slices.ContainsFunc(res.Findings, func(f Finding) bool { return f.Breaks([]Guarantee{g}) != "" }):
 			all[name] = Invalid
-		case shows && (isOperational(g) || res.has(g) || !slices.Contains(res.Require.Guarantees, g)):
+		case shows && (facts.IsOperational(g) || res.has(g) || !slices.Contains(res.Require.Guarantees, g)):
 			all[name] = Valid
 		default:
 			all[name] = Unknown

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
@@ -133,9 +132,6 @@ func (res *Results) Save(folder store.Folder) error {
 	}
 	return folder.Point(res.Verdict == Invalid)
 }
-
-// never is later than the end of any run.
-const never = 100 * 365 * 24 * time.Hour
 
 // advise records advice as data, and returns its text for the reason or a note.
 func (res *Results) advise(format string, args ...any) string {

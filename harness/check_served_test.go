@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // response is how a node treats an operation.
@@ -24,7 +25,7 @@ var (
 )
 
 var threeNodes = RunInfo{
-	Schema: RunSchema, Nodes: []string{"n1", "n2", "n3"}, Concurrency: 3, LoadEnd: 40 * time.Second, ExpectedFailover: usualFailover,
+	Schema: RunSchema, Nodes: []string{"n1", "n2", "n3"}, Concurrency: 3, LoadEnd: 40 * time.Second, ExpectedFailover: facts.UsualFailover,
 }
 
 const faultStart, faultEnd = 3 * time.Second, 33 * time.Second
@@ -53,7 +54,7 @@ func serving(operations []string, respond func(node, f string, sinceFault time.D
 func servedIn(h history.History, info RunInfo) Results {
 	res := measured(h, info)
 	res.MeasureServed(h, info)
-	res.judgeOutages(Case{Info: info, History: h})
+	res.judgeOutages(facts.Record{Info: info, History: h})
 	return res
 }
 
@@ -177,15 +178,15 @@ func TestALongOutageOfTheHealthyMajority(t *testing.T) {
 		failover time.Duration
 		want     bool
 	}{
-		"a failover":                    {stopsFor(3 * time.Second), usualFailover, false},
-		"until the heal":                {stopsFor(time.Hour), usualFailover, true},
-		"a slow failover":               {stopsFor(25 * time.Second), usualFailover, true},
+		"a failover":                    {stopsFor(3 * time.Second), facts.UsualFailover, false},
+		"until the heal":                {stopsFor(time.Hour), facts.UsualFailover, true},
+		"a slow failover":               {stopsFor(25 * time.Second), facts.UsualFailover, true},
 		"a failover that is known slow": {stopsFor(25 * time.Second), 30 * time.Second, false},
-		"many short outages":            {flapping, usualFailover, true},
-		"a follower that never writes":  {readOnlyFollower, usualFailover, false},
-		"a partial partition":           {changed(stopsFor(time.Hour), bridged), usualFailover, true},
-		"no majority was healthy":       {changed(stopsFor(time.Hour), secondFault), usualFailover, false},
-		"the fault had no effect":       {changed(stopsFor(time.Hour), noEffect), usualFailover, false},
+		"many short outages":            {flapping, facts.UsualFailover, true},
+		"a follower that never writes":  {readOnlyFollower, facts.UsualFailover, false},
+		"a partial partition":           {changed(stopsFor(time.Hour), bridged), facts.UsualFailover, true},
+		"no majority was healthy":       {changed(stopsFor(time.Hour), secondFault), facts.UsualFailover, false},
+		"the fault had no effect":       {changed(stopsFor(time.Hour), noEffect), facts.UsualFailover, false},
 		"a run of an earlier release":   {stopsFor(time.Hour), 0, false},
 	} {
 		info := threeNodes

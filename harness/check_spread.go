@@ -7,13 +7,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // judgeSpread sets [Results].Spread, and checks the requirements and the coverage rule that follow from it.
-func (res *Results) judgeSpread(rec Case) {
+func (res *Results) judgeSpread(rec facts.Record) {
 	info := rec.Info
 	if err := res.Require.CheckNames(info); err != nil {
 		res.Coverage = append(res.Coverage, CoverageRule{Rule: rulename.SurvivalTested, Detail: err.Error()})
@@ -25,7 +26,7 @@ func (res *Results) judgeSpread(rec Case) {
 
 	grid, periods := impact.Measure(impact.Run{
 		History: rec.History, Services: info.Services(), Requests: info.RequestNames(), Timeout: info.OpTimeout,
-		End: cmp.Or(info.UnderLoad.Relieved, loadEnd(rec.History, info)), GaveUp: info.UnderLoad.Relieved > 0,
+		End: cmp.Or(info.UnderLoad.Relieved, facts.LoadEnd(rec.History, info)), GaveUp: info.UnderLoad.Relieved > 0,
 		RecoveryTimeout: info.UnderLoad.Timeout, ShowsWork: info.UnderLoad.ShowsWork,
 	})
 	res.Spread = (*FailureSpread)(&grid)
@@ -37,7 +38,7 @@ func (res *Results) judgeSpread(rec Case) {
 
 // judgeUnnoticed names the untested services. If they include every dependency, the standard faults have shown nothing. Other faults were
 // chosen to answer a narrower question, such as whether a fix works, so their run can pass.
-func (res *Results) judgeUnnoticed(rec Case) {
+func (res *Results) judgeUnnoticed(rec facts.Record) {
 	untested := res.Spread.Untested
 	if len(untested) == 0 || len(res.Spread.Requests) == 0 {
 		return

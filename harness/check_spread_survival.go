@@ -8,12 +8,13 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/remedy"
 	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // judgeSurvival adds a finding if a requirement was violated, and otherwise a coverage rule that says whether it was tested.
-func (res *Results) judgeSurvival(rec Case, need Survival, periods []impact.Row) {
+func (res *Results) judgeSurvival(rec facts.Record, need Survival, periods []impact.Row) {
 	column := need.Column(rec.Info)
 	for _, row := range res.Spread.Rows {
 		if row.IsOnly(need.Service) {
@@ -69,13 +70,13 @@ func excuseForCell(cell impact.Cell, events []Event) string {
 		return ""
 	}
 	meanwhile := slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.At < cell.From || e.At-e.For > cell.To })
-	if still := stillness(meanwhile); still != "" {
-		return stoodStill(still)
+	if still := facts.Stalls(meanwhile); still != "" {
+		return facts.DescribeOverload(still)
 	}
-	return waitsByClock(events)
+	return facts.WaitsByClock(events)
 }
 
-func survivalFinding(rec Case, need Survival, usual impact.Request, period impact.Row, cell impact.Cell) Finding {
+func survivalFinding(rec facts.Record, need Survival, usual impact.Request, period impact.Row, cell impact.Cell) Finding {
 	verb := map[impact.Outcome]string{impact.Hung: "hung", impact.Failed: "failed", impact.Pending: "were left pending"}[cell.Outcome]
 	strikes := rec.History.Strikes
 	strike := strikes[slices.IndexFunc(strikes, func(s history.Strike) bool { return s.ID == period.Faults[0] })]

@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
@@ -81,7 +82,7 @@ func (res *Results) recoverableText() string {
 	case res.Available == nil:
 		return ""
 	case res.RecoveryMS != nil:
-		return fmt.Sprintf("Recovery took at most %s.", HowLong(max(millis.Duration(*res.RecoveryMS), recoveryStep)))
+		return fmt.Sprintf("Recovery took at most %s.", HowLong(max(millis.Duration(*res.RecoveryMS), facts.RecoveryStep)))
 	case res.UnrecoveredMS > 0:
 		return fmt.Sprintf("Recovery took more than %s.", HowLong(millis.Duration(res.UnrecoveredMS)))
 	}

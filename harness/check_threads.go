@@ -3,10 +3,12 @@ package harness
 import (
 	"maps"
 	"slices"
+
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // noteThreads qualifies a valid verdict if the supervisor has seen threads.
-func (res *Results) noteThreads(rec Case) {
+func (res *Results) noteThreads(rec facts.Record) {
 	if res.Verdict == Valid && slices.ContainsFunc(rec.Events, func(e Event) bool { return e.Kind == NodeThreaded }) {
 		res.Threads = ThreadLimit{Runtime: rec.Info.RealRuntime()}
 		res.Notes = append(res.Notes, res.advise("%s", res.Threads.Note()))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // TestABusyMachineMakesNoFailure: silence and slowness prove nothing on a machine without time for the cluster. Wrong answers
@@ -72,7 +73,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 
 func TestOnlyARealRunBlamesTheHost(t *testing.T) {
 	for runtime, want := range map[string]bool{NativeRuntime: true, VirtualRuntime: false} {
-		reason := tooBusy(Case{Info: RunInfo{Runtime: runtime}}, new(0.95))
+		reason := facts.TooBusy(facts.Record{Info: RunInfo{Runtime: runtime}}, new(0.95))
 		if !strings.Contains(reason, "barely available") || strings.Contains(reason, "overloaded") != want {
 			t.Errorf("in the %s runtime: %q", runtime, reason)
 		}
@@ -82,7 +83,7 @@ func TestOnlyARealRunBlamesTheHost(t *testing.T) {
 // A machine with too much to do stands still many times, which is one thing to know.
 func TestStandingStillOftenIsOneNote(t *testing.T) {
 	still := func(at, length time.Duration) Event { return Event{Kind: Stalled, At: at, For: length} }
-	got := stillness([]Event{still(2*time.Second, time.Second), {Kind: NodeLeads}, still(9*time.Second, 5*time.Second)})
+	got := facts.Stalls([]Event{still(2*time.Second, time.Second), {Kind: NodeLeads}, still(9*time.Second, 5*time.Second)})
 	if want := "capsize stalled 2 times, for up to 5 s; the first stall ended at 2.000 s"; got != want {
 		t.Errorf("%q", got)
 	}

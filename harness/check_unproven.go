@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // These are [CoverageRule]s without which a run cannot prove that a write is lost.
@@ -15,7 +16,7 @@ const (
 )
 
 // withdrawUnproven removes the findings for which the plan or the length of the run may be to blame, and says why.
-func (res *Results) withdrawUnproven(rec Case) {
+func (res *Results) withdrawUnproven(rec facts.Record) {
 	switch read := rec.Info.UnverifiedRead; {
 	case read != nil && onlyEmptyResults(rec.History, read.F):
 		why := "no read ever returned a written value, so the read template may be wrong"
@@ -40,7 +41,7 @@ func mayBeLate(f Finding) bool {
 
 // drainedLaggingQueues reports whether the final dequeues began although the target had said that a replica was behind. That replica may have
 // served them all, and unlike reads they cannot be compared with those of the others.
-func drainedLaggingQueues(rec Case) bool {
+func drainedLaggingQueues(rec facts.Record) bool {
 	info := rec.Info
 	takes := func(p history.Pair) bool { return p.Access() == history.Takes }
 	return info.Command == "" && info.FinalStart > 0 && !info.Recovered && slices.ContainsFunc(rec.History.Pairs, takes)

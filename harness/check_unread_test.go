@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.T) {
@@ -23,10 +24,10 @@ func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.
 		}
 		add("dequeue", history.Fail).Final = true
 
-		if unread := unreadWithoutRetries(Case{History: h}); len(unread) != wantUnread {
+		if unread := unreadWithoutRetries(facts.Record{History: h}); len(unread) != wantUnread {
 			t.Errorf("after %d of 2 elements, %d keys are unread without retries", dequeued, len(unread))
 		}
-		if unread := unreadKeys(Case{History: h}); len(unread) != 1 {
+		if unread := facts.UnreadKeys(facts.Record{History: h}); len(unread) != 1 {
 			t.Errorf("after %d of 2 elements, %d keys are unread", dequeued, len(unread))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
@@ -47,7 +48,7 @@ func (res *Results) judgeUnsimulated(events []Event) {
 	// A refusal is recorded when it happens. Some unsimulated actions are noticed only later, so they put every finding in doubt.
 	since := slices.MinFunc(res.Unsimulated, func(a, b Event) int { return cmp.Compare(a.At, b.At) }).At
 	if len(unsimulated(events, Unsimulated)) > 0 {
-		since = -never
+		since = -facts.Never
 	}
 	res.unconfirmFrom(since)
 	if len(res.Unconfirmed) == 0 && res.Error == "" && !res.failedInconclusively() { // the server had a fallback for each refused call

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -67,7 +68,7 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 			if !strings.Contains(res.Reason, "n2 crashed") || !strings.Contains(res.Reason, "inotify_init1") {
 				t.Errorf("the reason is %q", res.Reason)
 			}
-			if len(saved.Unconfirmed) != 1 || isViolation(&saved.Unconfirmed[0]) {
+			if len(saved.Unconfirmed) != 1 || facts.IsViolation(&saved.Unconfirmed[0]) {
 				t.Errorf("the unconfirmed findings are %+v", saved.Unconfirmed)
 			}
 		})

@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
 // recordUpgrades lists the nodes that were to be upgraded, and notes those that were not.
-func (res *Results) recordUpgrades(rec Case) {
+func (res *Results) recordUpgrades(rec facts.Record) {
 	var left []string
 	for _, node := range rec.Info.Nodes {
 		role := rec.Info.Roles.Of(node).Name
@@ -47,7 +48,7 @@ func upgradeOf(node string, events []Event) (Event, bool) {
 }
 
 // afterUpgrade returns " after its upgrade to VERSION" if the node of an event ran the new version by then, and otherwise "".
-func afterUpgrade(e Event, rec Case) string {
+func afterUpgrade(e Event, rec facts.Record) string {
 	if upgrade, found := upgradeOf(e.Node, rec.Events); found && upgrade.At <= e.At {
 		return " after its upgrade to " + upgrade.Text
 	}

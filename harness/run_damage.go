@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // damagedReadTime limits the final reads in which damaged nodes take part, and then the wait for the others to do without them.
@@ -16,12 +17,12 @@ const damagedReadTime = 10 * time.Second
 //
 // A node may forward a read to a damaged one, so the history alone cannot show whether the others still have the data. Therefore, if
 // damaged nodes run, everything is read twice: with them, and after they have been stopped.
-func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) error {
+func (r *run) readAroundDamage(ctx context.Context, final Generator, d facts.Damage) error {
 	var running []Node
 	var down []string
 	for _, n := range r.nodes {
 		switch {
-		case !d.has(n.Name()):
+		case !d.Has(n.Name()):
 		case stateOf(ctx, n) == Dead:
 			down = append(down, n.Name())
 		default:
@@ -50,7 +51,7 @@ func (r *run) readAroundDamage(ctx context.Context, final Generator, d damage) e
 	}
 
 	r.info.DamagedDown = time.Since(r.info.Origin)
-	r.moveWorkers(d.nodes())
+	r.moveWorkers(d.Nodes())
 	return r.readInTheEnd(ctx, final)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
@@ -33,7 +34,7 @@ type successes struct {
 }
 
 func newSuccesses(info *RunInfo) *successes {
-	return &successes{info: info, byKind: make([]int, len(info.Kinds)), firstWrite: never}
+	return &successes{info: info, byKind: make([]int, len(info.Kinds)), firstWrite: facts.Never}
 }
 
 func (s *successes) add(op history.Op, input any) {
@@ -49,7 +50,7 @@ func (s *successes) add(op history.Op, input any) {
 	if !slices.Contains(s.nodes, op.Node) {
 		s.nodes = append(s.nodes, op.Node)
 	}
-	if p := (history.Pair{F: op.F, Input: input, Declared: s.info.Accesses[op.F]}); s.firstWrite == never && p.Stores() {
+	if p := (history.Pair{F: op.F, Input: input, Declared: s.info.Accesses[op.F]}); s.firstWrite == facts.Never && p.Stores() {
 		s.firstWrite = time.Since(s.info.Origin)
 	}
 }
@@ -66,7 +67,7 @@ func (s *successes) areEnough(nodes int) bool {
 func (s *successes) haveTested(strikes []history.Strike) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.firstWrite != never && slices.ContainsFunc(strikes, func(strike history.Strike) bool {
+	return s.firstWrite != facts.Never && slices.ContainsFunc(strikes, func(strike history.Strike) bool {
 		// The effect of an active fault is known only when it is healed.
 		return strike.State == history.Injected || strike.State == history.Healed && strike.TookEffect && strike.End > s.firstWrite
 	})
@@ -75,7 +76,7 @@ func (s *successes) haveTested(strikes []history.Strike) bool {
 // extendLoad is called at the end of a simulated load, and returns when its workers may stop. healed is closed when no fault is active.
 func (r *run) extendLoad(ctx context.Context, l *load, healed <-chan struct{}) {
 	nodes := min(len(r.serving), r.test.Concurrency)
-	if len(damageIn(r.lanes.snapshot())) > 0 { // a damaged node need not serve anything
+	if len(facts.DamageIn(r.lanes.snapshot())) > 0 { // a damaged node need not serve anything
 		nodes = 0
 	}
 	mayContinue := func() bool {

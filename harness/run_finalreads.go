@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // lagCheckerOf returns the [LagChecker] of a checker, or nil.
@@ -75,9 +76,9 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 		return err
 	}
 
-	converges := mustConverge(r.info, r.test.Workload.Checker)
-	mayOmitRepeats := r.info.Command != "" || isOneDurableNode(r.info) // the stored runs of other built-in targets have them
-	if mayOmitRepeats && lacksReplicas(r.info, r.test.Workload.Checker) {
+	converges := facts.MustConverge(r.info, r.test.Workload.Checker)
+	mayOmitRepeats := r.info.Command != "" || facts.IsOneDurableNode(r.info) // the stored runs of other built-in targets have them
+	if mayOmitRepeats && facts.LacksReplicas(r.info, r.test.Workload.Checker) {
 		converges = false
 	}
 	catchUp := r.newCatchUp()
@@ -145,7 +146,7 @@ func (r *run) recordedSoFar(ctx context.Context) (h history.History, complete bo
 
 // agree reports whether the nodes have answered alike, with everything that was acknowledged.
 func (r *run) agree(ctx context.Context, h history.History) bool {
-	check, _ := runChecker(ctx, Convergence(r.test.Workload.Checker), withoutSilentReplicas(h), r.test.Budget)
+	check, _ := runChecker(ctx, Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
 	return check.Verdict == Valid
 }
 
@@ -164,7 +165,7 @@ type catchUp struct {
 }
 
 type finalAnswer struct {
-	question
+	facts.Question
 	output string
 }
 
@@ -259,7 +260,7 @@ func (c *catchUp) sawNewAnswer(h history.History) bool {
 	before := len(c.seen)
 	for ; c.examined < len(h.Pairs); c.examined++ {
 		if p := &h.Pairs[c.examined]; p.Final && p.Outcome == history.OK {
-			c.seen[finalAnswer{questionOf(p), canonical(p.Output)}] = true
+			c.seen[finalAnswer{facts.QuestionOf(p), canonical(p.Output)}] = true
 		}
 	}
 	return len(c.seen) > before

@@ -1,10 +1,14 @@
 package harness
 
+import (
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+)
+
 // newGenerators returns the generators of the load and of the final reads.
 func (r *run) newGenerators() (calls, final Generator) {
 	load := Load{
 		Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.finalWorkers(),
-		EveryNode: mustConverge(r.info, r.test.Workload.Checker), Without: leftOutOperations(r.info.LeftOut),
+		EveryNode: facts.MustConverge(r.info, r.test.Workload.Checker), Without: leftOutOperations(r.info.LeftOut),
 		IsOver: func() bool { return r.lastRound != nil },
 	}
 	if r.info.Application != nil {

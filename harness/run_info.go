@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 func newInfo(test Test, id string) RunInfo {
@@ -21,7 +23,7 @@ func newInfo(test Test, id string) RunInfo {
 		ManualRecovery:   self.ManualRecovery,
 		Routed:           self.Routed && test.Nodes > 1, // a single node receives every request
 		Upgrades:         self.Upgrades,
-		ExpectedFailover: max(self.Failover, usualFailover),
+		ExpectedFailover: max(self.Failover, facts.UsualFailover),
 		Overrides:        self.Overrides,
 		TuningDocs:       tuningDocs(test),
 		Retention:        test.Retention,

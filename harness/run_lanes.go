@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/nodeevent"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
@@ -140,7 +141,7 @@ func (l *lanes) await(ctx context.Context, s Strike, old int) nodeEvent {
 	case inNode:
 		return l.awaitInNode(ctx, s.When, s.Seed, at.Add(nodeevent.MaxLateness))
 	case s.When.After < 0: // known or not, it waits in the same way, so that the run is the same up to then
-		Wait(ctx, time.Until(l.origin.Add(cmp.Or(s.Due, never))))
+		Wait(ctx, time.Until(l.origin.Add(cmp.Or(s.Due, facts.Never))))
 	default:
 		l.events.await(ctx, s.When, old, at.Add(nodeevent.MaxLateness))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -96,8 +97,8 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	// Only the final reads can show whether wrong data from a damaged node has spread.
-	if d := damageIn(recent.Strikes); len(d) > 0 {
-		recent = d.hide(recent, mask{writes: true, forwardedUntil: never})
+	if d := facts.DamageIn(recent.Strikes); len(d) > 0 {
+		recent = d.Hide(recent, facts.Mask{Writes: true, ForwardedUntil: facts.Never})
 	}
 	rec, err := readInfo(m.folder) // for the nodes, of which a wipe may have erased a majority
 	if err != nil {
@@ -109,7 +110,7 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 			return false, err
 		}
 	}
-	return m.violates(ctx, rec.facts().withoutRequests()), nil
+	return m.violates(ctx, rec.facts().WithoutRequests()), nil
 }
 
 // Close releases the history file.
@@ -121,7 +122,7 @@ func (m *Monitor) Close() {
 
 // violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
 // it breaks is only decided if that matters.
-func (m *Monitor) violates(ctx context.Context, rec Case) bool {
+func (m *Monitor) violates(ctx context.Context, rec facts.Record) bool {
 	var ignored Results // the final check reports its notes and doubts
 	rec.Info.Promises = AboutOf(m.test.Target).Promises
 	rec = ignored.assumePromises(rec, m.test.Workload.Checker)

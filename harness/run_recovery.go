@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // simulatedRecoveryTime is how much longer a simulated cluster may take to recover. Virtual time is cheap, so a simulation can wait long
@@ -77,8 +78,8 @@ func (r *run) testRecovery(ctx context.Context, loaded *load) error {
 	defer cancel()
 
 	calls := &recoveryCalls{
-		from: loaded.calls, began: loaded.start, info: &r.info, normal: normalServiceOf(h, r.info), damaged: damageIn(h.Strikes),
-		latest: map[int]history.Pair{}, pauses: map[int]time.Duration{}, served: service{},
+		from: loaded.calls, began: loaded.start, info: &r.info, normal: facts.NormalServiceOf(h, r.info), damaged: facts.DamageIn(h.Strikes),
+		latest: map[int]history.Pair{}, pauses: map[int]time.Duration{}, served: facts.Service{},
 	}
 	round := r.nextRound(calls)
 	round.stage = recoveryStage
@@ -87,7 +88,7 @@ func (r *run) testRecovery(ctx context.Context, loaded *load) error {
 		return nil
 	}
 	r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
-	_, isFailing := firstFailing(calls.normal.shortfalls(calls.served))
+	_, isFailing := facts.FirstFailing(calls.normal.Shortfalls(calls.served))
 	r.isServing = !isFailing
 
 	r.postponeDeadlines(settledBy)
@@ -122,18 +123,18 @@ type recoveryCalls struct {
 	from    Generator
 	began   time.Time // the start of the load, from which its generator counts time
 	info    *RunInfo
-	normal  normalService
-	damaged damage // these nodes need not recover
+	normal  facts.NormalService
+	damaged facts.Damage // these nodes need not recover
 
 	latest map[int]history.Pair  // the latest invocation of each worker
 	pauses map[int]time.Duration // before the next call of each worker
-	served service
+	served facts.Service
 }
 
 func (c *recoveryCalls) Next(ask Ask) (Call, bool) {
 	// The load of nodes that have recovered could keep a slow one from catching up.
-	concernsNode := func(s shortfall) bool { return s.everywhere || s.Node == ask.Node }
-	if c.damaged.has(ask.Node) || !slices.ContainsFunc(c.normal.shortfalls(c.served), concernsNode) {
+	concernsNode := func(s facts.Shortfall) bool { return s.Everywhere || s.Node == ask.Node }
+	if c.damaged.Has(ask.Node) || !slices.ContainsFunc(c.normal.Shortfalls(c.served), concernsNode) {
 		return Call{}, false
 	}
 	ask.Now = time.Since(c.began)
@@ -163,5 +164,5 @@ func (c *recoveryCalls) Observe(worker int, call Call, completion history.Op) {
 	p.Abandoned = completion.Abandoned
 	p.Malformed = completion.Malformed
 	p.RateLimited = completion.RateLimited
-	c.served.add(&p, c.info.OpTimeout)
+	c.served.Add(&p, c.info.OpTimeout)
 }

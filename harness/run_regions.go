@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/regions"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -99,7 +100,7 @@ func (r *run) delayRegions(ctx context.Context) error {
 }
 
 func newRegionShaper(shaper Shaper, r Regions, nodes []string) *regionShaper {
-	s := &regionShaper{Shaper: shaper, members: regionMembers(r, nodes), oneWay: r.RoundTrip / 2, baseline: map[Link]int64{}, byFaults: map[Link]int64{}}
+	s := &regionShaper{Shaper: shaper, members: facts.RegionMembers(r, nodes), oneWay: r.RoundTrip / 2, baseline: map[Link]int64{}, byFaults: map[Link]int64{}}
 	for i, from := range nodes {
 		for j, to := range nodes {
 			if regions.Of(r.Sizes, i) != regions.Of(r.Sizes, j) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 func TestParseRegions(t *testing.T) {
@@ -48,12 +49,12 @@ func TestRegionResultsCoverTheTimeBeforeTheFirstFault(t *testing.T) {
 		{Name: "r1", Nodes: []string{"n1", "n2"}, Leader: true},
 		{Name: "r2", Nodes: []string{"n3"}, Reads: Latency{70, 70, 70}, Writes: Latency{140, 140, 140}},
 	}
-	if got := regionResults(rec.facts()); !reflect.DeepEqual(got, want) {
+	if got := facts.RegionResults(rec.facts()); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 
 	rec.History.Strikes = nil
-	if got := regionResults(rec.facts()); got[0].Leader || got[1].Leader || got[1].Writes.Max != 500 {
+	if got := facts.RegionResults(rec.facts()); got[0].Leader || got[1].Leader || got[1].Writes.Max != 500 {
 		t.Errorf("without faults, the last write and the change of leader should count: %+v", got)
 	}
 }

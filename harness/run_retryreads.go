@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // retriable are final reads that can be made again.
 type retriable interface {
 	// retries returns the calls for some unread keys.
-	retries(unread []*keyReads, workers int) Generator
+	retries(unread []*facts.KeyReads, workers int) Generator
 	// isCutShort reports whether some of the calls have never been made.
 	isCutShort(workers int) bool
 }
@@ -19,8 +20,8 @@ type retriable interface {
 // restarted are final reads that can only begin again.
 type restarted func() Generator
 
-func (restart restarted) retries([]*keyReads, int) Generator { return restart() }
-func (restarted) isCutShort(int) bool                        { return false }
+func (restart restarted) retries([]*facts.KeyReads, int) Generator { return restart() }
+func (restarted) isCutShort(int) bool                              { return false }
 
 // retryUnread repeats final reads until every key with an acknowledged write has been read and every queue is drained, or until the
 // cluster's time to recover is over.
@@ -41,13 +42,13 @@ func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 		if !complete {
 			return err
 		}
-		rec := Case{Info: r.info, History: h}
-		unread := slices.Concat(unreadKeys(rec), undrainedQueues(rec))
-		if len(withoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
+		rec := facts.Record{Info: r.info, History: h}
+		unread := slices.Concat(facts.UnreadKeys(rec), facts.UndrainedQueues(rec))
+		if len(facts.WithoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
 			return nil
 		}
 
-		left := len(unread) + totalBacklog(unread)
+		left := len(unread) + facts.TotalBacklog(unread)
 		if left < before {
 			pause = firstPause
 		}
@@ -76,21 +77,21 @@ func (k *kept) isCutShort(workers int) bool { return len(k.finished) < workers }
 
 // retries returns a generator of the calls for some unread keys, followed by those that an earlier round did not get to. Each retry of
 // a key goes to the next worker, and so to the next node. A queue gets one dequeue for each element of its backlog.
-func (k *kept) retries(unread []*keyReads, workers int) Generator {
-	calls := map[finalKey]Call{}
+func (k *kept) retries(unread []*facts.KeyReads, workers int) Generator {
+	calls := map[facts.FinalKey]Call{}
 	for _, worker := range slices.Sorted(maps.Keys(k.calls)) {
 		for _, call := range k.calls[worker] {
-			calls[finalKeyOf(call.Key, call.Value)] = call
+			calls[facts.FinalKeyOf(call.Key, call.Value)] = call
 		}
 	}
 
 	// A round may end early, so the keys with the fewest attempts come first.
-	slices.SortStableFunc(unread, func(a, b *keyReads) int { return a.failures - b.failures })
+	slices.SortStableFunc(unread, func(a, b *facts.KeyReads) int { return a.Failures - b.Failures })
 	retries := &again{left: map[int][]Call{}}
 	for _, key := range unread {
-		if call, found := calls[key.id]; found {
-			worker := (key.lastProcess + 1) % workers
-			retries.left[worker] = append(retries.left[worker], slices.Repeat([]Call{call}, max(1, key.backlog))...)
+		if call, found := calls[key.ID]; found {
+			worker := (key.LastProcess + 1) % workers
+			retries.left[worker] = append(retries.left[worker], slices.Repeat([]Call{call}, max(1, key.Backlog))...)
 		}
 	}
 	return &untilFailing{from: sequence{retries, k}, failures: map[int]int{}}

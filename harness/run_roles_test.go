@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -105,14 +106,14 @@ func TestEachRoleHasItsOwnQuorum(t *testing.T) {
 	info := RunInfo{Nodes: roles.Nodes(), Roles: roles}
 	for nodes, want := range map[string]bool{"a1 a2": true, "a1 b1": false} {
 		wipe := history.Strike{Effects: history.Effects{ErasesDisks: true}, State: history.Healed, Start: 1, Nodes: strings.Fields(nodes)}
-		if got := len(majorityWipes(Case{Info: info, History: history.History{Strikes: []history.Strike{wipe}}})) > 0; got != want {
+		if got := len(facts.MajorityWipes(facts.Record{Info: info, History: history.History{Strikes: []history.Strike{wipe}}})) > 0; got != want {
 			t.Errorf("wiping %s counts as a majority: %t, want %t", nodes, got, want)
 		}
 	}
 
 	for second, want := range map[string]int{"b1": 0, "a2": 1} {
 		events := []Event{{Kind: NodeLeads, Node: "a1", Term: 2}, {Kind: NodeLeads, Node: second, Term: 2}}
-		if got := consensus(Case{Info: info, Events: events}); len(got) != want {
+		if got := consensus(facts.Record{Info: info, Events: events}); len(got) != want {
 			t.Errorf("a1 and %s lead in the same term: got %d findings, want %d", second, len(got), want)
 		}
 	}

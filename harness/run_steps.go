@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/filelock"
@@ -354,7 +355,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	r.follower = history.Follow(file, file.Name())
 	r.lastRound = load
 	if r.info.Application != nil { // the load itself was the test
-		r.info.Recovery = &RecoveryTest{End: r.info.LastLoadTime(), Attempts: service{}}
+		r.info.Recovery = &RecoveryTest{End: r.info.LastLoadTime(), Attempts: facts.Service{}}
 	} else if err := r.testRecovery(ctx, load); err != nil {
 		return err
 	}
@@ -375,13 +376,13 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 		return nil
 	}
 	doing := "reading every key"
-	if mustConverge(r.info, r.test.Workload.Checker) {
+	if facts.MustConverge(r.info, r.test.Workload.Checker) {
 		doing = "reading from every node until all nodes agree"
 	}
 	r.watcher.phase(PhaseFinal, doing, 0)
 	r.info.FinalStart = time.Since(r.info.Origin)
 	final, r.finalReadsAgain = twice(final)
-	if d := damageIn(r.lanes.snapshot()); len(d) > 0 {
+	if d := facts.DamageIn(r.lanes.snapshot()); len(d) > 0 {
 		return r.readAroundDamage(ctx, final, d)
 	}
 	return r.readInTheEnd(ctx, final)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/internal/pacing"
 )
@@ -55,21 +56,21 @@ func (r *run) newLoadMonitor(l *load, recorded *os.File) *loadMonitor {
 func (m *loadMonitor) now() time.Duration { return time.Since(m.load.origin) }
 
 // assess returns the state of the application in the period from a time until now.
-func (m *loadMonitor) assess(from time.Duration) assessment {
+func (m *loadMonitor) assess(from time.Duration) facts.Assessment {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.now()
 	// The end of the run reports a history that cannot be written or read. Until then, the application does not seem to recover.
 	_ = m.load.recorder.Flush()
 	h, _ := m.follower.Read()
-	return assess(h.Pairs, recovery.Between(h.Pairs, from, now), &m.run.info)
+	return facts.Assess(h.Pairs, recovery.Between(h.Pairs, from, now), &m.run.info)
 }
 
 // awaitHealth waits until the application works, or until a timeout that counts from the beginning of the period.
-func (m *loadMonitor) awaitHealth(ctx context.Context, from, timeout time.Duration) assessment {
+func (m *loadMonitor) awaitHealth(ctx context.Context, from, timeout time.Duration) facts.Assessment {
 	for {
 		a := m.assess(from)
-		if a.isHealthy() || a.period.Length() >= timeout || !Wait(ctx, monitorInterval) {
+		if a.IsHealthy() || a.Period.Length() >= timeout || !Wait(ctx, monitorInterval) {
 			return a
 		}
 	}
@@ -99,11 +100,11 @@ func (m *loadMonitor) awaitRest(ctx context.Context) error {
 	switch a := m.awaitHealth(ctx, healed, timeout); {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case a.isHealthy() && healed == 0:
-		m.isAlwaysBehind.Store(a.hasBacklog)
-	case a.isHealthy():
+	case a.IsHealthy() && healed == 0:
+		m.isAlwaysBehind.Store(a.HasBacklog)
+	case a.IsHealthy():
 		m.awaitCatchUp(ctx, healed)
-	case healed == 0 || a.hasFailed():
+	case healed == 0 || a.HasFailed():
 		return errNotRecovered
 	}
 	return notReady
@@ -113,7 +114,7 @@ func (m *loadMonitor) awaitRest(ctx context.Context) error {
 func (m *loadMonitor) awaitCatchUp(ctx context.Context, healed time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, backlogTimeout)
 	defer cancel()
-	for !m.isAlwaysBehind.Load() && m.assess(healed).hasBacklog {
+	for !m.isAlwaysBehind.Load() && m.assess(healed).HasBacklog {
 		if !Wait(ctx, monitorInterval) {
 			return
 		}
@@ -136,7 +137,7 @@ func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 		injected := m.now()
 		hasPeers := func(node string) bool { return len(m.run.info.Roles.Of(node).Nodes) > 1 }
 		if slices.ContainsFunc(injection.Nodes, hasPeers) && Wait(ctx, pacing.LongOutage+pacing.Observation) {
-			m.awaitHealth(ctx, injected, never)
+			m.awaitHealth(ctx, injected, facts.Never)
 			return
 		}
 		<-ctx.Done()
@@ -150,21 +151,21 @@ func (m *loadMonitor) conclude(ctx context.Context) {
 	test := &r.info.UnderLoad
 	healed := m.lastHeal()
 	r.isServing = true
-	if healed == 0 || m.assess(healed).isHealthy() {
+	if healed == 0 || m.assess(healed).IsHealthy() {
 		return
 	}
 	defer func() { r.info.ExtendedUntil = m.now() }()
 
 	r.watcher.phase(PhaseHeal, "waiting for the application to recover under load", 0)
 	a := m.awaitHealth(ctx, healed, test.Timeout)
-	if ctx.Err() != nil || !a.hasFailed() {
+	if ctx.Err() != nil || !a.HasFailed() {
 		return
 	}
 
-	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", reliefTimeout(*test))
-	test.Relieved = a.period.To
+	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", facts.ReliefTimeout(*test))
+	test.Relieved = a.Period.To
 	m.load.gate.setRelieved(true)
-	r.isServing = m.awaitHealth(ctx, test.Relieved, reliefTimeout(*test)).isHealthy()
+	r.isServing = m.awaitHealth(ctx, test.Relieved, facts.ReliefTimeout(*test)).IsHealthy()
 	if !r.isServing {
 		return
 	}

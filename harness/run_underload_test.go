@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
 // modelApplication is an application of two replicas and a database, whose responses a function decides.
@@ -239,7 +240,7 @@ func TestAScheduleKeepsItsTimesInAnApplication(t *testing.T) {
 	}{
 		"a later fault cures a long stall":    {cured: 90 * sec, second: 90 * sec, want: Invalid},
 		"the next fault leaves too little":    {cured: 30 * sec, second: 30 * sec, want: Valid},
-		"the stall outlasts the time limit":   {cured: never, second: 30 * sec, want: Invalid},
+		"the stall outlasts the time limit":   {cured: facts.Never, second: 30 * sec, want: Invalid},
 		"the recovery follows the time limit": {cured: 60 * sec, second: 30 * sec, want: Valid},
 	} {
 		applies := func(at time.Duration) bool { return at < modelHeal || at > c.cured }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 )
 
@@ -262,7 +263,7 @@ func (m *meter) completed(worker int, op history.Op, took time.Duration) {
 	if op.Answered() {
 		m.waiting[worker] = time.Time{}
 	}
-	countOutcome(&m.counts, op.Type, op.Hung, op.ConditionFailed, op.Aborted, op.Abandoned)
+	facts.CountOutcome(&m.counts, op.Type, op.Hung, op.ConditionFailed, op.Aborted, op.Abandoned)
 	if op.Type != history.OK {
 		return
 	}
@@ -281,7 +282,7 @@ func (m *meter) fill(s *Status) {
 	now := time.Now()
 	s.Waiting = 0
 	for _, since := range m.waiting {
-		if !since.IsZero() && now.Sub(since) > patience+m.allowance {
+		if !since.IsZero() && now.Sub(since) > facts.Patience+m.allowance {
 			s.Waiting++
 		}
 	}

@@ -14,3 +14,6 @@ const (
 
 // NeededKey is the key of a context's value that lists the guarantees which are promised or required.
 type NeededKey struct{}
+
+// NotApplied is the text of harness.ErrNotApplied, with which the error of a failed operation begins in a history.
+const NotApplied = "not applied"

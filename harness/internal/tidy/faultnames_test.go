@@ -19,7 +19,7 @@ var mayReadFaultNames = map[string]string{
 	"internal/faultname/sites.go":            "it is the parser",
 	"harness/history/effects.go":             "it supplies the effects that old records lack",
 	"harness/consistency/guarantee.go":       "an exclusion names a kind of fault",
-	"harness/check_losses.go":                "an exclusion names a kind of fault",
+	"harness/internal/judge/facts/losses.go": "an exclusion names a kind of fault",
 	"harness/harnesstest/fault.go":           "it checks that a name can be typed",
 	"cmd/cli/internal/compare/conditions.go": "it recognizes the schedule that compare itself has written",
 }

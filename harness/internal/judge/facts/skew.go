@@ -1,27 +1,29 @@
-package harness
+package facts
 
 import (
 	"cmp"
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // Where the last write wins by the wall clock, skew lets a write lose to an earlier one with a higher timestamp. Unlike a power loss,
 // it does not undo the writes before it, but those during and after it.
 
 // isSkew reports whether the fault loses writes only through their timestamps.
-func (l loss) isSkew() bool {
-	effects := l.strike.Effects
+func (l Loss) isSkew() bool {
+	effects := l.Strike.Effects
 	return effects.ShiftsClocks && !effects.LosesUnsynced && !effects.ErasesDisks
 }
 
-// skewEnd returns when the clocks have passed every timestamp that was assigned during the skew, or [never].
-func (l loss) skewEnd() time.Duration {
-	s := l.strike
+// skewEnd returns when the clocks have passed every timestamp that was assigned during the skew, or [Never].
+func (l Loss) skewEnd() time.Duration {
+	s := l.Strike
 	if s.End == 0 {
-		return never
+		return Never
 	}
 	gained := time.Duration(s.Effects.ClockDrift * float64(s.End-s.Began))
 	return s.End + s.Effects.ClockAhead + gained
@@ -29,15 +31,15 @@ func (l loss) skewEnd() time.Duration {
 
 // mayLoseToSkew reports whether a write may have got a lower timestamp than an earlier write. The exclusion's window adds the writes
 // shortly before the skew, which a clock that jumps ahead can expire.
-func (l loss) mayLoseToSkew(write *history.Pair) bool {
-	wasOver := write.Returned() && write.Return < l.strike.Began-l.window
+func (l Loss) mayLoseToSkew(write *history.Pair) bool {
+	wasOver := write.Returned() && write.Return < l.Strike.Began-l.window
 	return !wasOver && write.Call <= l.skewEnd()
 }
 
 // skewExplains reports whether the anomaly of a proof disappears if its latest write has lost to the skew. Earlier writes do not count:
 // they are the ones that won. check runs the checker on some operations.
-func (l loss) skewExplains(f *Finding, proof []history.Pair, check func([]history.Pair) Verdict) bool {
-	if f.Guarantee == Converges || len(proof) == 0 { // all replicas compare the same timestamps
+func (l Loss) skewExplains(f *record.Finding, proof []history.Pair, check func([]history.Pair) consistency.Verdict) bool {
+	if f.Guarantee == consistency.Converges || len(proof) == 0 { // all replicas compare the same timestamps
 		return false
 	}
 	observer := slices.MaxFunc(proof, func(p, q history.Pair) int { return cmp.Compare(answeredAt(p), answeredAt(q)) })
@@ -54,7 +56,7 @@ func (l loss) skewExplains(f *Finding, proof []history.Pair, check func([]histor
 
 	// Only this anomaly has to disappear. A proof may show others when it is checked alone, such as the other elements of a list.
 	remaining := check(withLostWrite(proof, loser, observer)).Anomalies
-	return !slices.ContainsFunc(remaining, func(a Anomaly) bool { return a.Name == f.Name })
+	return !slices.ContainsFunc(remaining, func(a consistency.Anomaly) bool { return a.Name == f.Name })
 }
 
 // answeredAt returns the line on which an operation returned ok or fail, or -1.
