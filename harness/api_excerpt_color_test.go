@@ -1,8 +1,6 @@
 package harness
 
-import (
-	"testing"
-)
+import "testing"
 
 func TestAnExcerptHasNoRemainsOfColors(t *testing.T) {
 	const line = "\x1b[38;5;6mstore \x1b[38:5:1mERROR\x1b[0m\x1b[K no primary [5m ago]"

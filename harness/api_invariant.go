@@ -1,8 +1,6 @@
 package harness
 
-import (
-	"context"
-)
+import "context"
 
 // Invariant is a rule of the system's own, which must hold once its work has settled after the load. Plans and reports call it a check.
 type Invariant struct {

@@ -61,7 +61,7 @@ func TestADeliberateAbortIsNoOutage(t *testing.T) {
 			h.Pairs[i].Abandoned = deliberate && h.Pairs[i].Outcome == history.Fail
 		}
 
-		res := servedIn(h, threeNodes)
+		res := measured(h, threeNodes)
 		if stopped := *res.Faults[0].Served.StoppedMS; (stopped == 0) != deliberate {
 			t.Errorf("deliberate %t: writes stopped for %v ms", deliberate, stopped)
 		}

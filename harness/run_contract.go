@@ -282,3 +282,8 @@ func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []cl
 	}
 	return results
 }
+
+// isConditional reports whether a clause expects the success of an operation that a server may reject, such as a compare-and-set.
+func (c Clause) isConditional() bool {
+	return slices.Contains(c.Want, CallSucceeded) && slices.Contains(c.Tolerated, CallMismatch)
+}

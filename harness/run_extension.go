@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/replay"
 )
@@ -59,7 +60,7 @@ func (s *successes) add(op history.Op, input any) {
 func (s *successes) areEnough(nodes int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return len(s.nodes) >= nodes && !slices.ContainsFunc(s.byKind, func(n int) bool { return n < enoughOK })
+	return len(s.nodes) >= nodes && !slices.ContainsFunc(s.byKind, func(n int) bool { return n < rules.EnoughOK })
 }
 
 // haveTested reports whether a fault was active after a write had been acknowledged. Otherwise the faults had nothing to damage, and

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 )
 
@@ -146,7 +147,7 @@ func (r *run) recordedSoFar(ctx context.Context) (h history.History, complete bo
 
 // agree reports whether the nodes have answered alike, with everything that was acknowledged.
 func (r *run) agree(ctx context.Context, h history.History) bool {
-	check, _ := runChecker(ctx, Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
+	check, _ := judge.RunChecker(ctx, Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
 	return check.Verdict == Valid
 }
 

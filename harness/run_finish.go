@@ -54,10 +54,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	results.RecognizeBugs(r.test.Target, r.folder)
 	if err := results.Save(r.folder); err != nil {
 		failure = errors.Join(failure, err)
-		results.Error = failure.Error()
-		results.ErrorParts = remedy.Describe(failure)
-		results.ErrorKind = ErrorKindOf(failure)
-		results.decide()
+		results.fail(failure)
 	}
 	r.watcher.phase(PhaseDone, "", 0)
 	if results.Verdict == Invalid && errors.Is(failure, ErrRefused) { // a crash broke the contract, so the test is not at fault

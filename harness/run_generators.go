@@ -1,8 +1,6 @@
 package harness
 
-import (
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-)
+import "github.com/capsize-dev/capsize/harness/internal/judge/facts"
 
 // newGenerators returns the generators of the load and of the final reads.
 func (r *run) newGenerators() (calls, final Generator) {

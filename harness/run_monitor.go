@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/internal/judge"
 	"github.com/capsize-dev/capsize/harness/store"
 )
 
@@ -88,29 +88,22 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 		return false, err
 	}
 
-	recent := only(h, usedSince(h, m.seen))
+	keys := usedSince(h, m.seen)
 	m.seen = h.Lines
-	if len(recent.Pairs) == 0 {
+	if len(keys) == 0 {
 		return false, nil
 	}
-	if recent.Strikes, err = m.strikes(); err != nil {
+	if h.Strikes, err = m.strikes(); err != nil {
 		return false, err
 	}
-	// Only the final reads can show whether wrong data from a damaged node has spread.
-	if d := facts.DamageIn(recent.Strikes); len(d) > 0 {
-		recent = d.Hide(recent, facts.Mask{Writes: true, ForwardedUntil: facts.Never})
-	}
-	rec, err := readInfo(m.folder) // for the nodes, of which a wipe may have erased a majority
+	rec, err := readInfo(m.folder)
 	if err != nil {
 		return false, err
 	}
-	rec.History = recent
-	if rec.Info.Application != nil || len(rec.Info.Exclusions) > 0 { // an event can change the default promise, or void an excuse
-		if rec.Events, err = history.ReadLines[Event](m.folder.Path(store.EventsFile)); err != nil {
-			return false, err
-		}
+	if err := rec.complete(h, m.folder); err != nil {
+		return false, err
 	}
-	return m.violates(ctx, rec.facts().WithoutRequests()), nil
+	return m.violates(ctx, rec, keys), nil
 }
 
 // Close releases the history file.
@@ -120,38 +113,24 @@ func (m *Monitor) Close() {
 	}
 }
 
-// violates reports whether a part of the history breaks something that is promised or required. Which weaker guarantees
-// it breaks is only decided if that matters.
-func (m *Monitor) violates(ctx context.Context, rec facts.Record) bool {
-	var ignored Results // the final check reports its notes and doubts
-	rec.Info.Promises = AboutOf(m.test.Target).Promises
-	rec = ignored.assumePromises(rec, m.test.Workload.Checker)
-	h := ignored.doubtPages(rec)
-	if held := slices.Concat(rec.Info.Promises, m.test.Require.Guarantees); slices.Contains(held, ExactlyOnce) {
-		ctx = withNeeded(ctx, held)
-	}
-
+// violates asks the judge whether the operations on some keys break something that is promised or required. Which weaker guarantees they
+// break is decided only if that matters.
+func (m *Monitor) violates(ctx context.Context, rec Recorded, keys map[string]bool) bool {
 	budget := m.test.Budget
 	if !m.test.FailFast {
 		budget.Time = failFastEvery // a hard key is left to the real check
 	}
+	recent := func(h history.History) history.History { return only(h, keys) }
+
 	for _, ctx := range []context.Context{WithVerdictOnly(ctx), ctx} {
-		check, verdict := runChecker(ctx, m.test.Workload.Checker, h, budget)
-		if check.Verdict != Invalid {
-			return false
-		}
-		// The final check may take the anomalies of an application for a delay that it allows.
-		if rec.Info.Application == nil || len(rec.Info.Promises) == 0 {
+		preview := judge.JudgePrefix(ctx, rec.facts(), m.test.Workload.Checker, budget, recent)
+		if preview.HasAnomaly && !preview.MayBeTolerated {
 			m.found.Store(true)
 		}
-		if !m.test.FailFast {
+		if !m.test.FailFast || !preview.HasAnomaly {
 			return false
 		}
-
-		res := Results{Promises: rec.Info.Promises, Exclusions: AboutOf(m.test.Target).Exclusions, Require: m.test.Require}
-		res.add(check, verdict.Anomalies, h.Strikes)
-		res.excuseLosses(ctx, rec, m.test.Workload.Checker, budget)
-		if res.holdTo() {
+		if preview.IsViolated {
 			return true
 		}
 	}
@@ -226,7 +205,8 @@ func usedSince(h history.History, from int) map[string]bool {
 
 // only returns the operations of some keys, and those without a key, which may write to any.
 func only(h history.History, keys map[string]bool) history.History {
-	var some history.History
+	some := h
+	some.Pairs = nil
 	for i := range h.Pairs {
 		if key := h.Pairs[i].Key; keys[key] || key == "" && len(keys) > 0 {
 			some.Pairs = append(some.Pairs, h.Pairs[i])

@@ -89,3 +89,15 @@ func (t Test) untestable(o Omission) error {
 	}
 	return remedy.With(refuse("cannot run the workload %s: %s%s", t.Workload.Name, o.Reason, exchange), advice)
 }
+
+func isLeftOut(all Omissions, f string) bool {
+	return slices.ContainsFunc(all, func(o Omission) bool { return o.F == f })
+}
+
+func leftOutOperations(all Omissions) []string {
+	var fs []string
+	for _, o := range all {
+		fs = append(fs, o.F)
+	}
+	return fs
+}

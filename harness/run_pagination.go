@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 )
 
 const (
@@ -64,7 +65,7 @@ type pageProbe struct {
 // run reports whether the reads stop at one size.
 func (p *pageProbe) run(ctx context.Context) bool {
 	p.write(ctx, probedElements)
-	if !p.staysIncomplete(ctx) || p.longest < minPageSize {
+	if !p.staysIncomplete(ctx) || p.longest < rules.MinPageSize {
 		return false
 	}
 	size := p.longest

@@ -34,7 +34,7 @@ func TestRegionResultsCoverTheTimeBeforeTheFirstFault(t *testing.T) {
 		return history.Pair{Node: "n3", F: f, Outcome: outcome, Call: call, Due: call, Return: call + latency}
 	}
 	rec := Recorded{
-		Info:   RunInfo{Nodes: []string{"n1", "n2", "n3"}, Regions: Regions{[]int{2, 1}, 70 * ms}, LoadEnd: time.Minute},
+		Info:   RunInfo{Nodes: []string{"n1", "n2", "n3"}, Regions: Regions{Sizes: []int{2, 1}, RoundTrip: 70 * ms}, LoadEnd: time.Minute},
 		Events: []Event{{At: -2, Kind: NodeLeads, Node: "n3"}, {At: -1, Kind: NodeLeads, Node: "n2"}, {At: 1500 * ms, Kind: NodeLeads, Node: "n3"}},
 	}
 	rec.History.Strikes = []history.Strike{{State: history.Healed, Began: time.Second, Start: time.Second}}
@@ -47,7 +47,7 @@ func TestRegionResultsCoverTheTimeBeforeTheFirstFault(t *testing.T) {
 	}
 	want := []RegionResult{
 		{Name: "r1", Nodes: []string{"n1", "n2"}, Leader: true},
-		{Name: "r2", Nodes: []string{"n3"}, Reads: Latency{70, 70, 70}, Writes: Latency{140, 140, 140}},
+		{Name: "r2", Nodes: []string{"n3"}, Reads: Latency{P50: 70, P99: 70, Max: 70}, Writes: Latency{P50: 140, P99: 140, Max: 140}},
 	}
 	if got := facts.RegionResults(rec.facts()); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
@@ -89,7 +89,7 @@ func TestFaultsNeitherRemoveNorCountTheRegionDelay(t *testing.T) {
 	near := Link{"n1", "n2"}
 	distant := Link{"n1", "n3"}
 	network := &countingShaper{shapings: map[Link]Shaping{}, delayed: 100}
-	s := newRegionShaper(network, Regions{[]int{2, 1}, 10}, []string{"n1", "n2", "n3"})
+	s := newRegionShaper(network, Regions{Sizes: []int{2, 1}, RoundTrip: 10}, []string{"n1", "n2", "n3"})
 
 	err := s.Shape(t.Context(), []Link{near, distant}, Shaping{Delay: 20, Loss: 0.5})
 	if err != nil || network.shapings[near].Delay != 20 || network.shapings[distant] != (Shaping{Delay: 25, Loss: 0.5}) {

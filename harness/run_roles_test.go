@@ -88,7 +88,7 @@ func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
 func TestASilentNodeOfTheServingRoleIsNamed(t *testing.T) {
 	rec := Recorded{Info: RunInfo{Schema: RunSchema, Nodes: shopRoles.Nodes(), Roles: shopRoles}}
 	rec.History.Pairs = []history.Pair{{Node: "app1", Outcome: history.OK}}
-	rule := ruleNamed(Results{Coverage: coverage(rec.facts())}, "every node served requests")
+	rule := ruleNamed(judged(t, rec), "every node served requests")
 	if rule.Met || rule.Detail != "no operation succeeded on app2" {
 		t.Errorf("got %+v", rule)
 	}
@@ -113,7 +113,7 @@ func TestEachRoleHasItsOwnQuorum(t *testing.T) {
 
 	for second, want := range map[string]int{"b1": 0, "a2": 1} {
 		events := []Event{{Kind: NodeLeads, Node: "a1", Term: 2}, {Kind: NodeLeads, Node: second, Term: 2}}
-		if got := consensus(facts.Record{Info: info, Events: events}); len(got) != want {
+		if got := judged(t, Recorded{Info: info, Events: events}).Findings; len(got) != want {
 			t.Errorf("a1 and %s lead in the same term: got %d findings, want %d", second, len(got), want)
 		}
 	}

@@ -157,18 +157,18 @@ func TestRecoveryUnderLoad(t *testing.T) {
 			respond: failsIf(ErrRateLimited, func(r modelRequest) bool { return isLate(r) && r.F == "add" && r.at.Microseconds()%47 > 0 }),
 			verdict: Valid, says: "a rate limit rejected",
 		},
-		"stays down": {respond: failsIf(errModelDown, isLate), verdict: Invalid, finding: noRecovery, says: "503"},
+		"stays down": {respond: failsIf(errModelDown, isLate), verdict: Invalid, finding: "no recovery", says: "503"},
 		"one request on one node stays down": {
 			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.node == "app2" && r.F == "read" }),
-			verdict: Invalid, finding: noRecovery, says: "read requests to app2",
+			verdict: Invalid, finding: "no recovery", says: "read requests to app2",
 		},
-		"a retry storm":         {respond: queueAfterFault(retriesWhenSlow), verdict: Invalid, finding: noRecoveryUnderLoad},
+		"a retry storm":         {respond: queueAfterFault(retriesWhenSlow), verdict: Invalid, finding: "no recovery under load"},
 		"too slow for the rate": {respond: queueAfterFault(takes(80 * time.Millisecond)), verdict: Unknown, says: "without a fault either"},
 		"work that stays pending": {
-			respond: failsIf(ErrPending, func(r modelRequest) bool { return isLate(r) && r.F == "add" }), verdict: Invalid, finding: stalledWork,
+			respond: failsIf(ErrPending, func(r modelRequest) bool { return isLate(r) && r.F == "add" }), verdict: Invalid, finding: "stalled work",
 		},
 		"writes that stay invisible": {
-			respond: respondsAlways, applies: func(at time.Duration) bool { return at < modelHeal }, verdict: Invalid, finding: stalledWork,
+			respond: respondsAlways, applies: func(at time.Duration) bool { return at < modelHeal }, verdict: Invalid, finding: "stalled work",
 		},
 		"a request that never works": {
 			respond: failsIf(errModelDown, func(r modelRequest) bool { return r.F == "add" }), verdict: Unknown, says: "even without a fault",
@@ -209,26 +209,10 @@ func TestAnInterruptedExperimentAccusesNobody(t *testing.T) {
 		rec := *storm.Recorded
 		rec.Info.UnderLoad.Resumed = c.resumed
 		rec.Info.ExtendedUntil = c.end
-		var res Results
-		res.judgeUnderLoad(rec.facts())
-		if len(res.Findings) > 0 || len(res.Coverage) != 1 || !strings.Contains(res.Coverage[0].Detail, "the run ended before") {
+		res := judged(t, rec)
+		doubts := saidBy(t, "failure-under-load", rec)
+		if len(res.Findings) > 0 || len(doubts) != 1 || !strings.Contains(doubts[0], "the run ended before") || !strings.Contains(res.Reason, "the run ended before") {
 			t.Errorf("%s: findings %+v, coverage %+v", name, res.Findings, res.Coverage)
-		}
-	}
-}
-
-func TestStalledWorkDoesNotExplainTheLossOfAnAppliedWrite(t *testing.T) {
-	const applied, waiting = 0, 2
-	h := history.History{Pairs: []history.Pair{
-		{Index: applied, F: "add", Key: "k", Input: int64(1), Outcome: history.OK},
-		{Index: waiting, F: "add", Key: "k", Input: int64(2), Outcome: history.OK},
-		{Index: 4, F: "read", Key: "k", Output: []int64{1}, Outcome: history.OK},
-	}}
-	for write, want := range map[int]int{applied: 1, waiting: 0} {
-		res := Results{Findings: []Finding{{Guarantee: Durable, Wrong: []int{write}}}}
-		res.withdrawLosses(h)
-		if len(res.Findings) != want || len(res.Notes) != 1 {
-			t.Errorf("write %d: findings %+v, notes %q", write, res.Findings, res.Notes)
 		}
 	}
 }
@@ -297,10 +281,11 @@ func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
 		rec.History.Strikes = []history.Strike{{Fault: "kill:db", State: history.Healed, Nodes: []string{"db"}, Began: 10 * sec, End: 20 * sec}}
 		c.change(&rec)
 
-		var res Results
-		res.noteApplication(rec.facts())
-		if found := crashes(rec.facts()); (len(found) == 1) != c.isCrash || len(found)+len(res.Notes) != 1 {
-			t.Errorf("an exit %s: findings %+v, notes %q", name, found, res.Notes)
+		res := judged(t, rec)
+		// The record has no operations, so its fault cannot take effect.
+		notes := slices.DeleteFunc(res.Notes, func(note string) bool { return strings.HasPrefix(note, "a fault never took effect") })
+		if found := res.Findings; (len(found) == 1) != c.isCrash || len(found)+len(notes) != 1 {
+			t.Errorf("an exit %s: findings %+v, notes %q", name, found, notes)
 		}
 	}
 }

@@ -135,3 +135,6 @@ type NodeUpgrade struct {
 	To   string   `json:"to"`
 	AtMS *float64 `json:"at_ms"` // nil if the node was never upgraded
 }
+
+// RuleID names a rule of the verdict, such as "enough-operations". docs/verdict-reference.md lists them.
+type RuleID string

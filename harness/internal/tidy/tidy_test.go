@@ -1,4 +1,4 @@
-// Package tidy tests rules for the source code. It checks which packages and files may refer to each other, that each concept has one
+// Package tidy tests rules for the source code. It checks which packages may import each other, that each concept has one
 // definition, that nothing depends on the name of a fault or a workload, and that every package has a package comment.
 package tidy
 
@@ -21,8 +21,8 @@ const module = "github.com/capsize-dev/capsize"
 
 // rule says which folders may import a package, and why no others may.
 type rule struct {
-	imports string   // an import path, or a prefix of several
-	only    []string // the folders that may import it, with their subfolders unless they end in "/."
+	imports string   // an import path, or a prefix of several unless it ends in "/."
+	only    []string // the folders that may import it, with their subfolders unless they end in "/."; or "!FOLDER" for each that may not
 	why     string
 }
 
@@ -39,6 +39,12 @@ var rules = []rule{
 	{module + "/nemesis", []string{"cmd", "harness/harnesstest", "harness/plans"}, "faults plug into the harness; a fault knows no workload"},
 	{module + "/workloads", []string{"cmd"}, "workloads plug into the harness; a target knows none of them"},
 	{module + "/checkers", []string{"cmd", "workloads"}, "checkers plug into workloads; the harness knows none of them"},
+	{module + "/harness/consistency/.", notBelow("harness/consistency"), verdictOrder},
+	{module + "/harness/record/.", notBelow("harness/record"), verdictOrder},
+	{module + "/harness/internal/judge/facts/.", notBelow("harness/internal/judge/facts"), verdictOrder},
+	{module + "/harness/internal/judge/rules/.", notBelow("harness/internal/judge/rules"), verdictOrder},
+	{module + "/harness/internal/judge/.", notBelow("harness/internal/judge"), verdictOrder},
+	{module + "/harness/.", notBelow("harness"), verdictOrder},
 	{module + "/harness/report/internal/figure", reportAnd("run", "compare", "series", "reporttest"), reportOrder},
 	{module + "/harness/report/internal/run", reportAnd("compare", "series"), reportOrder},
 	{module + "/harness/report/internal/compare", reportAnd("series"), reportOrder},
@@ -46,6 +52,22 @@ var rules = []rule{
 	{module + "/harness/report/internal/reporttest", nil, "it is for tests"},
 	{"math/rand", nil, "randomness is math/rand/v2 with a generator passed in"},
 	{"log", nil, "logs are log/slog; log.Fatal would exit with the code of a violation"},
+}
+
+const verdictOrder = "the packages of the verdict import only leftwards in history < consistency < record < facts < rules < judge < harness"
+
+var verdictLayers = []string{
+	"harness/history", "harness/consistency", "harness/record",
+	"harness/internal/judge/facts", "harness/internal/judge/rules", "harness/internal/judge", "harness",
+}
+
+// notBelow excludes the folders that precede one of verdictLayers.
+func notBelow(layer string) []string {
+	var folders []string
+	for _, lower := range verdictLayers[:slices.Index(verdictLayers, layer)] {
+		folders = append(folders, "!"+lower)
+	}
+	return folders
 }
 
 const reportOrder = "the packages of reports import only leftwards in layout < figure < run < compare < series < report"
@@ -75,7 +97,7 @@ func TestImportsFollowTheFlowOfData(t *testing.T) {
 					continue
 				}
 				seen[r.imports] = true
-				if !r.allows(folder) && !strings.HasPrefix(module+"/"+folder, strings.TrimSuffix(r.imports, "/")) {
+				if r.forbids(folder) {
 					t.Errorf("%s imports %s: %s", path, imported, r.why)
 				}
 			}
@@ -88,11 +110,33 @@ func TestImportsFollowTheFlowOfData(t *testing.T) {
 	}
 }
 
+func TestImportsOfALaterLayerAreDetected(t *testing.T) {
+	for i, importer := range verdictLayers {
+		for j, imported := range verdictLayers {
+			forbids := func(r rule) bool { return r.covers(module+"/"+imported) && r.forbids(importer) }
+			if got := slices.ContainsFunc(rules, forbids); got != (j > i) {
+				t.Errorf("%s is forbidden to import %s: %t", importer, imported, got)
+			}
+		}
+	}
+}
+
 func (r rule) covers(imported string) bool {
+	if path, isExact := strings.CutSuffix(r.imports, "/."); isExact {
+		return imported == path
+	}
 	return imported == r.imports || (strings.Contains(r.imports, "/") && r.imports != "math/rand" && strings.HasPrefix(imported, r.imports))
 }
 
+func (r rule) forbids(folder string) bool {
+	isItself := strings.HasPrefix(module+"/"+folder, strings.TrimSuffix(r.imports, "/"))
+	return !isItself && !r.allows(folder)
+}
+
 func (r rule) allows(folder string) bool {
+	if len(r.only) > 0 && strings.HasPrefix(r.only[0], "!") {
+		return !slices.Contains(r.only, "!"+folder)
+	}
 	for _, f := range r.only {
 		if folder == strings.TrimSuffix(f, "/.") || strings.HasPrefix(folder, f+"/") {
 			return true

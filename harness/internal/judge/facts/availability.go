@@ -2,6 +2,7 @@ package facts
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -26,23 +27,23 @@ const (
 	recoveryLimit  = 10 * time.Minute // a later recovery is not seen
 )
 
-// RequestPatience returns what replaces the patience for each request of an application. It is nil for a datastore.
-func RequestPatience(h history.History, info record.RunInfo) map[string]time.Duration {
+// requestPatience returns what replaces the patience for each request of an application. It is nil for a datastore.
+func requestPatience(h history.History, info record.RunInfo) map[string]time.Duration {
 	if info.Application == nil {
 		return nil
 	}
 	return impact.Patience(h)
 }
 
-// Tally adds up the time of clients, in nanoseconds.
-type Tally [record.WrongAnswer + 1]float64
+// tally adds up the time of clients, in nanoseconds.
+type tally [record.WrongAnswer + 1]float64
 
-// Add adds the part of a span that is between two times.
-func (t *Tally) Add(s record.Span, from, to time.Duration) {
+// add adds the part of a span that is between two times.
+func (t *tally) add(s record.Span, from, to time.Duration) {
 	t[s.Answer] += float64(max(min(s.To, to)-max(s.From, from), 0))
 }
 
-func Sum(tallies ...Tally) (total Tally) {
+func sum(tallies ...tally) (total tally) {
 	for _, t := range tallies {
 		for i := range t {
 			total[i] += t[i]
@@ -51,8 +52,8 @@ func Sum(tallies ...Tally) (total Tally) {
 	return total
 }
 
-// Share returns the share of time with an answer of this kind, or nil if no client had any time.
-func (t Tally) Share(a record.Answer) *float64 {
+// share returns the share of time with an answer of this kind, or nil if no client had any time.
+func (t tally) share(a record.Answer) *float64 {
 	all := t[record.NoAnswer] + t[record.RightAnswer] + t[record.WrongAnswer]
 	if all == 0 {
 		return nil
@@ -60,25 +61,25 @@ func (t Tally) Share(a record.Answer) *float64 {
 	return new(t[a] / all)
 }
 
-// Outage adds up the time of the clients during a fault, and after it.
-type Outage struct {
-	Strike   history.Strike
+// outage adds up the time of the clients during a fault, and after it.
+type outage struct {
+	strike   history.Strike
 	from, to time.Duration // while the fault was in effect
-	// Hit and others are about the clients of the nodes that were hit and of the others: first reads, then writes.
-	Hit, Others [2]Tally
+	// hit and others are about the clients of the nodes that were hit and of the others: first reads, then writes.
+	hit, others [2]tally
 	// after is about the calls that began after the heal: a tally for each recoveryStep until the next fault. called has
 	// the time from the heal to the first of them on each node.
-	after  []Tally
+	after  []tally
 	called map[string]time.Duration
 	// written has the times at which the other nodes acknowledged a write during the fault.
 	written []time.Duration
 }
 
-func NewOutage(s history.Strike, all []history.Strike, end time.Duration) *Outage {
-	o := &Outage{Strike: s, from: s.Start, to: cmp.Or(s.Heal, s.End, end), called: map[string]time.Duration{}}
+func newOutage(s history.Strike, all []history.Strike, end time.Duration) *outage {
+	o := &outage{strike: s, from: s.Start, to: cmp.Or(s.Heal, s.End, end), called: map[string]time.Duration{}}
 	if s.State == history.Healed {
 		watched := min(undisturbed(s.ID, o.to, all, end)-o.to, recoveryLimit)
-		o.after = make([]Tally, max(watched, 0)/RecoveryStep)
+		o.after = make([]tally, max(watched, 0)/RecoveryStep)
 	}
 	return o
 }
@@ -97,19 +98,19 @@ func undisturbed(id int, heal time.Duration, all []history.Strike, end time.Dura
 	return end
 }
 
-// Add counts a span.
-func (o *Outage) Add(s record.Span) {
+// add counts a span.
+func (o *outage) add(s record.Span) {
 	if s.To > o.from && s.From < o.to {
-		side, kind := &o.Others, 1
-		if slices.Contains(o.Strike.Nodes, s.Call.Node) {
-			side = &o.Hit
+		side, kind := &o.others, 1
+		if slices.Contains(o.strike.Nodes, s.Call.Node) {
+			side = &o.hit
 		}
 		if s.Call.OnlyReads() {
 			kind = 0
 		}
-		side[kind].Add(s, o.from, o.to)
+		side[kind].add(s, o.from, o.to)
 		stored := s.Call.Stores() && s.Call.Outcome == history.OK
-		if at := s.Call.Return; side == &o.Others && stored && at > o.from && at < o.to {
+		if at := s.Call.Return; side == &o.others && stored && at > o.from && at < o.to {
 			o.written = append(o.written, at)
 		}
 	}
@@ -125,13 +126,13 @@ func (o *Outage) Add(s record.Span) {
 		if begin >= s.To {
 			return
 		}
-		o.after[i].Add(s, begin, begin+RecoveryStep)
+		o.after[i].add(s, begin, begin+RecoveryStep)
 	}
 }
 
-// OthersWrite returns the longest time without an acknowledged write on the other nodes, or nil if that lasted until
+// othersWrite returns the longest time without an acknowledged write on the other nodes, or nil if that lasted until
 // the heal.
-func (o *Outage) OthersWrite() *float64 {
+func (o *outage) othersWrite() *float64 {
 	slices.Sort(o.written)
 	longest, last := time.Duration(0), o.from
 	for _, at := range o.written {
@@ -143,9 +144,9 @@ func (o *Outage) OthersWrite() *float64 {
 	return new(millis.Of(longest))
 }
 
-// Recovery returns how long the cluster took to recover. normal is the share without an answer before the first fault.
+// recovery returns how long the cluster took to recover. normal is the share without an answer before the first fault.
 // While all clients of one of the nodes still wait for calls from before the heal, nothing says that it is back.
-func (o *Outage) Recovery(normal float64, nodes map[string]bool) record.Recovery {
+func (o *outage) recovery(normal float64, nodes map[string]bool) record.Recovery {
 	var all time.Duration // when a call had begun on each node
 	for node := range nodes {
 		at, ok := o.called[node]
@@ -158,7 +159,7 @@ func (o *Outage) Recovery(normal float64, nodes map[string]bool) record.Recovery
 	var r record.Recovery
 	for i := 0; i+steps <= len(o.after); i++ {
 		after := time.Duration(i) * RecoveryStep
-		silent := Sum(o.after[i : i+steps]...).Share(record.NoAnswer)
+		silent := sum(o.after[i : i+steps]...).share(record.NoAnswer)
 		switch {
 		case silent != nil && *silent > normal+recoveredSlack:
 			r.UnrecoveredMS = millis.Of(after + RecoveryStep)
@@ -169,20 +170,109 @@ func (o *Outage) Recovery(normal float64, nodes map[string]bool) record.Recovery
 	return r
 }
 
-// LeastRecovery returns how long the recovery took at least, in milliseconds.
-func LeastRecovery(r record.Recovery) float64 {
+// leastRecovery returns how long the recovery took at least, in milliseconds.
+func leastRecovery(r record.Recovery) float64 {
 	if r.RecoveryMS != nil {
 		return *r.RecoveryMS
 	}
 	return r.UnrecoveredMS
 }
 
-// Longer returns the recovery that took longer. One that was not over counts if it took a second at least: faults often
+// longer returns the recovery that took longer. One that was not over counts if it took a second at least: faults often
 // follow each other too soon.
-func Longer(a, b record.Recovery) record.Recovery {
+func longer(a, b record.Recovery) record.Recovery {
 	switch {
-	case b.RecoveryMS == nil && b.UnrecoveredMS < millis.Of(recoveredFor), LeastRecovery(a) > LeastRecovery(b):
+	case b.RecoveryMS == nil && b.UnrecoveredMS < millis.Of(recoveredFor), leastRecovery(a) > leastRecovery(b):
 		return a
 	}
 	return b
+}
+
+// ClientTime divides the time of the clients among their calls, as harness.Results.ClientTime documents. wrong is [WrongOps].
+func ClientTime(h history.History, info record.RunInfo, wrong map[int]bool) iter.Seq[record.Span] {
+	end := LoadEnd(h, info)
+	limits := requestPatience(h, info)
+	return func(yield func(record.Span) bool) {
+		next := make(map[int]time.Duration) // when the next call of a client begins
+		for i := range slices.Backward(h.Pairs) {
+			p := &h.Pairs[i]
+			if info.Concurrency <= 0 || !p.InLoad() || p.Call >= end {
+				continue
+			}
+			all := record.Span{From: p.Call, To: end, Call: p}
+			client := p.Process % info.Concurrency
+			if info.Application != nil {
+				client = slices.Index(info.Nodes, p.Node)
+			}
+			if begins, ok := next[client]; ok {
+				all.To = begins
+			}
+			next[client] = p.Call
+			if p.RateLimited {
+				continue
+			}
+			if p.Answered() || p.Malformed && wrong[p.Index] {
+				all.Answer = record.RightAnswer
+				if wrong[p.Index] {
+					all.Answer = record.WrongAnswer
+				}
+				if p.Return-p.Call > max(Patience, limits[p.F])+info.Regions.Allowance() {
+					wait := record.Span{From: p.Call, To: min(p.Return, all.To), Call: p}
+					if all.From = wait.To; !yield(wait) {
+						return
+					}
+				}
+			}
+			if !yield(all) {
+				return
+			}
+		}
+	}
+}
+
+// measureClientTime computes the availability and recovery of the run and of each fault. It returns the fraction of the clients' time
+// without a response before the first fault, or nil if they had no time.
+func (m *Metrics) measureClientTime(h history.History, info record.RunInfo, wrong map[int]bool) (normal *float64) {
+	end := LoadEnd(h, info)
+	calm, first := end, end // when the first fault began, and when it was in effect
+	var outages []*outage
+	for _, s := range h.Strikes {
+		if s.Struck() {
+			calm, first = min(calm, s.Began), min(first, s.Start)
+			outages = append(outages, newOutage(s, h.Strikes, end))
+		}
+	}
+	if len(outages) == 0 {
+		first = 0
+	}
+	var before, since tally
+	nodes := map[string]bool{} // those with clients
+	for s := range ClientTime(h, info, wrong) {
+		before.add(s, 0, calm)
+		since.add(s, first, end)
+		nodes[s.Call.Node] = true
+		for _, o := range outages {
+			o.add(s)
+		}
+	}
+	if silent := since.share(record.NoAnswer); silent != nil {
+		m.Available = new(1 - *silent)
+	}
+	normal = before.share(record.NoAnswer)
+	for _, o := range outages {
+		f := faultWithID(m.Faults, o.strike.ID)
+		hit, others := sum(o.hit[:]...), sum(o.others[:]...)
+		f.NoAnswer = record.Sides{Hit: hit.share(record.NoAnswer), Others: others.share(record.NoAnswer)}
+		f.NoAnswerReads = record.Sides{Hit: o.hit[0].share(record.NoAnswer), Others: o.others[0].share(record.NoAnswer)}
+		f.NoAnswerWrites = record.Sides{Hit: o.hit[1].share(record.NoAnswer), Others: o.others[1].share(record.NoAnswer)}
+		f.WrongAnswer = record.Sides{Hit: hit.share(record.WrongAnswer), Others: others.share(record.WrongAnswer)}
+		f.WrongReads = record.Sides{Hit: o.hit[0].share(record.WrongAnswer), Others: o.others[0].share(record.WrongAnswer)}
+		f.WrongWrites = record.Sides{Hit: o.hit[1].share(record.WrongAnswer), Others: o.others[1].share(record.WrongAnswer)}
+		f.OthersWriteMS = o.othersWrite()
+		if normal != nil {
+			f.Recovery = o.recovery(*normal, nodes)
+			m.Recovery = longer(m.Recovery, f.Recovery)
+		}
+	}
+	return normal
 }

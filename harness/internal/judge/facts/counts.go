@@ -3,15 +3,47 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-func CountOperation(c *record.OpCounts, p *history.Pair) {
-	c.Total++
-	CountOutcome(c, p.Outcome, p.Hung, p.ConditionFailed, p.Aborted, p.Abandoned)
+// Counts are the operations of a history by outcome.
+type Counts struct {
+	Ops     record.OpCounts
+	Kinds   map[string]record.OpCounts // by function
+	Latency record.Latency             // of the responses during the load
+}
+
+// CountsOf counts the operations of a history, including those without a key.
+func CountsOf(h history.History) Counts {
+	c := Counts{Kinds: map[string]record.OpCounts{}}
+	latencies := make([]time.Duration, 0, len(h.Pairs))
+	for i := range h.Pairs {
+		p := &h.Pairs[i]
+		c.add(p)
+		if p.Answered() && p.InLoad() {
+			latencies = append(latencies, p.Latency())
+		}
+	}
+	c.Latency = record.Latency(latency.Of(latencies))
+
+	for i := range h.Keyless {
+		c.add(&h.Keyless[i])
+	}
+	return c
+}
+
+func (c *Counts) add(p *history.Pair) {
+	kind := c.Kinds[p.F]
+	for _, counts := range []*record.OpCounts{&kind, &c.Ops} {
+		counts.Total++
+		CountOutcome(counts, p.Outcome, p.Hung, p.ConditionFailed, p.Aborted, p.Abandoned)
+	}
+	c.Kinds[p.F] = kind
 }
 
 // CountOutcome counts the outcome of an operation.
@@ -38,26 +70,30 @@ func CountOutcome(c *record.OpCounts, outcome history.Type, hung, conditionFaile
 	}
 }
 
-func FaultResults(h history.History) []record.FaultResult {
+// faultResults describes the faults whose time has come, without their metrics.
+func (f *Facts) faultResults() []record.FaultResult {
 	results := []record.FaultResult{}
-	exposed := Exposures(h)
-	for i, s := range h.Strikes {
+	exposed := f.Exposures()
+	for i, s := range f.History.Strikes {
 		if s.State == history.Planned {
 			continue
 		}
-		f := record.FaultResult{
+		result := record.FaultResult{
 			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: millis.Of(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
 			OpsOverlapping: exposed[i].ConcurrentOps, Sites: s.Sites, Event: s.Event, Effects: s.Effects,
 		}
 		if why := exposed[i].unmetPrerequisite(s); s.TookEffect && why != "" {
-			f.Evidence += " The fault does not count as tested: " + why + "."
+			result.Evidence += " The fault does not count as tested: " + why + "."
 		}
 		if s.End > 0 {
-			f.EndMS = new(millis.Of(cmp.Or(s.Heal, s.End)))
+			result.EndMS = new(millis.Of(cmp.Or(s.Heal, s.End)))
 		}
-		results = append(results, f)
+		if s.Struck() {
+			result.SurvivingReplicas = SurvivingReplicas(s, f.Record)
+		}
+		results = append(results, result)
 	}
 	return results
 }

@@ -188,15 +188,21 @@ func WithoutDamagedNodes(rec Record) Record {
 	return rec
 }
 
-// WithoutSilentReplicas makes the operations of damaged nodes that served no final read anonymous, so that a check of [Converges] does
-// not wait for those nodes.
-func WithoutSilentReplicas(h history.History) history.History {
+// SilentReplicas returns the damaged nodes that served no final read.
+func SilentReplicas(h history.History) []string {
 	silent := DamageIn(h.Strikes).Nodes()
 	for i := 0; i < len(h.Pairs) && len(silent) > 0; i++ {
 		if p := &h.Pairs[i]; p.Final && p.Outcome == history.OK {
 			silent = slices.DeleteFunc(silent, func(node string) bool { return node == p.Node })
 		}
 	}
+	return silent
+}
+
+// WithoutSilentReplicas makes the operations of damaged nodes that served no final read anonymous, so that a check of [Converges] does
+// not wait for those nodes.
+func WithoutSilentReplicas(h history.History) history.History {
+	silent := SilentReplicas(h)
 	if len(silent) == 0 {
 		return h
 	}

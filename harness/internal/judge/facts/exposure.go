@@ -8,16 +8,48 @@ import (
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// EffectiveFaults counts, by the names of the faults, the strikes that took effect and whose damage could have been seen.
-func EffectiveFaults(h history.History) map[string]int {
-	counts := map[string]int{}
-	exposed := Exposures(h)
-	for i, s := range h.Strikes {
-		if s.Struck() && s.TookEffect && exposed[i].unmetPrerequisite(s) == "" {
-			counts[s.Fault]++
+// Idleness says which faults tested nothing.
+type Idleness struct {
+	// Effective counts the strikes that took effect, and whose damage could have been seen.
+	Effective int
+	All       []IdleFault
+	// Due has the faults that had to take effect, and Optional the others. Both leave out what the end of the run explains.
+	Due, Optional []IdleFault
+	// NeverInjected names the optional faults that the user or the target chose. Stored schedules have strikes after the time limit, and a
+	// replay of one must still be able to pass.
+	NeverInjected []string
+}
+
+func (f *Facts) idleness() Idleness {
+	var idle Idleness
+	worked := map[string]bool{}
+	for i, s := range f.History.Strikes {
+		if s.Struck() && s.TookEffect && f.Exposures()[i].unmetPrerequisite(s) == "" {
+			worked[s.Fault] = true
+			idle.Effective++
 		}
 	}
-	return counts
+	hasWorked := func(s history.Strike) bool { return worked[s.Fault] }
+	idle.All = f.idleFaults(hasWorked)
+	if f.IsUnfinished() { // a run that was killed cut its faults short
+		return idle
+	}
+
+	// A failure to recover explains why the remaining faults were not injected.
+	isExplained := func(s history.Strike) bool {
+		return hasWorked(s) || f.Info.UnderLoad.Relieved > 0 && s.Paced && s.State == history.Planned
+	}
+	for _, fault := range f.idleFaults(isExplained) {
+		if fault.Due && f.IsRun() {
+			idle.Due = append(idle.Due, fault)
+			continue
+		}
+		idle.Optional = append(idle.Optional, fault)
+		if fault.Named && f.IsRun() {
+			idle.NeverInjected = append(idle.NeverInjected, fault.Name)
+		}
+	}
+	return idle
 }
 
 // IdleFault is a fault that was planned and never took effect.
@@ -31,36 +63,34 @@ type IdleFault struct {
 
 func (f IdleFault) String() string { return f.Name + " (" + f.Reason + ")" }
 
-// IdleFaults returns the faults that never took effect, in the order of their first strikes.
-func IdleFaults(rec Record) []IdleFault {
-	effective := EffectiveFaults(rec.History)
-	exposed := Exposures(rec.History)
+// idleFaults returns the faults of the strikes that are not ignored, in the order of their first strikes.
+func (f *Facts) idleFaults(isIgnored func(history.Strike) bool) []IdleFault {
 	var idle []IdleFault
-	for position, s := range rec.History.Strikes {
-		if effective[s.Fault] > 0 {
+	for position, s := range f.History.Strikes {
+		if isIgnored(s) {
 			continue
 		}
-		i := slices.IndexFunc(idle, func(f IdleFault) bool { return f.Name == s.Fault })
+		i := slices.IndexFunc(idle, func(other IdleFault) bool { return other.Name == s.Fault })
 		if i < 0 {
 			i = len(idle)
 			idle = append(idle, IdleFault{Name: s.Fault, Reason: "the load ended before the fault was due"})
 		}
 
-		f := &idle[i]
+		fault := &idle[i]
 		if s.State != history.Planned || s.Detail != "" {
-			f.Reason = whyIdle(s, exposed[position])
-			f.Tried = f.Tried || !s.CutShort()
+			fault.Reason = whyIdle(s, f.Exposures()[position])
+			fault.Tried = fault.Tried || !s.CutShort()
 		}
 		switch {
-		case s.Paced && s.Struck() && rec.Info.Application != nil:
+		case s.Paced && s.Struck() && f.Info.Application != nil:
 			// The spread names an unused service, and a power loss that misses a dependency's files still tests its users.
-			f.Named = true
+			fault.Named = true
 		case s.Paced: // only a host that cannot inject it is an excuse
-			f.Named = true
-			f.Due = f.Due || !s.Optional || s.State != history.Skipped
+			fault.Named = true
+			fault.Due = fault.Due || !s.Optional || s.State != history.Skipped
 		case !s.Optional:
-			f.Named = true
-			f.Due = f.Due || s.State != history.Planned || s.PlannedAt < rec.Info.TimeLimit
+			fault.Named = true
+			fault.Due = fault.Due || s.State != history.Planned || s.PlannedAt < f.Info.TimeLimit
 		}
 	}
 	return idle
@@ -81,6 +111,7 @@ func whyIdle(s history.Strike, e Exposure) string {
 	return e.unmetPrerequisite(s)
 }
 
+// ListIdle names the first few faults, each with its reason.
 func ListIdle(faults []IdleFault) string {
 	texts := make([]string, len(faults))
 	for i, f := range faults {

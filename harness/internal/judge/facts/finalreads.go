@@ -156,16 +156,19 @@ func writtenKeys(h history.History) map[string]bool {
 // UnreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
 // acknowledged write, because nothing can be missing from them.
 func UnreadKeys(rec Record) []*KeyReads {
-	return slices.DeleteFunc(KeysWithoutResponse(rec), func(k *KeyReads) bool { return k.IsRateLimited(rec.Info) })
+	return withoutRateLimited(keysWithoutResponse(rec), rec.Info)
 }
 
-// IsRateLimited reports whether an application's rate limit rejected the last attempt to read a key. Such a key is not unreadable.
-func (k *KeyReads) IsRateLimited(info record.RunInfo) bool {
-	return info.Application != nil && k.LastFailure != nil && k.LastFailure.RateLimited
+// withoutRateLimited leaves out the keys whose last read was rejected by an application's rate limit. Such a key is not unreadable.
+func withoutRateLimited(keys []*KeyReads, info record.RunInfo) []*KeyReads {
+	isLimited := func(k *KeyReads) bool {
+		return info.Application != nil && k.LastFailure != nil && k.LastFailure.RateLimited
+	}
+	return slices.DeleteFunc(slices.Clone(keys), isLimited)
 }
 
-// KeysWithoutResponse is [UnreadKeys] with the rate-limited keys.
-func KeysWithoutResponse(rec Record) []*KeyReads {
+// keysWithoutResponse is [UnreadKeys] with the rate-limited keys.
+func keysWithoutResponse(rec Record) []*KeyReads {
 	unread := slices.DeleteFunc(FinalKeys(WithoutDamagedNodes(rec), 0), (*KeyReads).WasRead)
 	if len(unread) == 0 {
 		return nil

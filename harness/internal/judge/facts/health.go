@@ -89,8 +89,8 @@ type QuietPeriod struct {
 	After *history.Strike // whose heal began it; nil before the first fault
 }
 
-// QuietPeriods returns at least one period. The last ends when the load was relieved or stopped.
-func QuietPeriods(rec Record) []QuietPeriod {
+// quietPeriods returns at least one period. The last ends when the load was relieved or stopped.
+func quietPeriods(rec Record) []QuietPeriod {
 	strikes := slices.DeleteFunc(slices.Clone(rec.History.Strikes), func(s history.Strike) bool { return !s.Struck() })
 	slices.SortStableFunc(strikes, func(a, b history.Strike) int { return cmp.Compare(a.Began, b.Began) })
 

@@ -21,7 +21,7 @@ func writeOutageOf(all availability.Outages) *record.WriteOutage {
 // UsualFailover is the [RunInfo].ExpectedFailover of a target whose failover takes at most a few seconds.
 const UsualFailover = 5 * time.Second
 
-func ServedDuring(s history.Strike, timeline availability.Timeline, loadEnd time.Duration, info record.RunInfo) record.Served {
+func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time.Duration, info record.RunInfo) record.Served {
 	heal := availability.HealOf(s, loadEnd)
 	hit, others := availability.Sides(s.Nodes)
 	fractions := func(kind availability.Kind) (timely, slow record.Sides) {
@@ -39,7 +39,7 @@ func ServedDuring(s history.Strike, timeline availability.Timeline, loadEnd time
 	}
 
 	healthy := others
-	if IsPartial(s, info) {
+	if isPartial(s, info) {
 		_, healthy = availability.Sides(nil) // either side can form a majority with the nodes in between
 	}
 	if stop, isKnown := timeline.Stop(healthy, s.Start, heal); isKnown {
@@ -49,14 +49,14 @@ func ServedDuring(s history.Strike, timeline availability.Timeline, loadEnd time
 	return served
 }
 
-// IsPartial reports whether a fault separates two groups of nodes that can both reach a third.
-func IsPartial(s history.Strike, info record.RunInfo) bool {
+// isPartial reports whether a fault separates two groups of nodes that can both reach a third.
+func isPartial(s history.Strike, info record.RunInfo) bool {
 	return len(s.Sides) == 2 && len(s.Sides[0])+len(s.Sides[1]) < len(info.Nodes)
 }
 
-// SparesMajority reports whether a fault left a majority of the nodes healthy and connected, despite the faults that overlapped it and
+// sparesMajority reports whether a fault left a majority of the nodes healthy and connected, despite the faults that overlapped it and
 // any earlier damage.
-func SparesMajority(s history.Strike, rec Record) bool {
+func sparesMajority(s history.Strike, rec Record) bool {
 	var affected []string
 	for _, other := range rec.History.Strikes {
 		if !other.Struck() || s.Heal > 0 && other.Began > s.Heal {
@@ -72,8 +72,60 @@ func SparesMajority(s history.Strike, rec Record) bool {
 
 // lostTo returns the nodes that a cluster must do without during a fault.
 func lostTo(s history.Strike, info record.RunInfo) []string {
-	if IsPartial(s, info) {
+	if isPartial(s, info) {
 		return slices.MinFunc(s.Sides, func(a, b []string) int { return len(a) - len(b) })
 	}
 	return s.Nodes
+}
+
+// longOutage returns the length beyond which no failover explains an outage. The expected time is already an upper bound.
+func longOutage(failover time.Duration) time.Duration {
+	return failover + max(failover/2, UsualFailover)
+}
+
+// Timeline returns when each node served reads and writes. It is empty for a history that does not say how many clients it had.
+func Timeline(h history.History, info record.RunInfo, wrong map[int]bool) availability.Timeline {
+	if info.Concurrency <= 0 {
+		return availability.Timeline{}
+	}
+	return availability.Of(availability.Run{
+		History: WithoutDamagedClients(h), End: LoadEnd(h, info), Patience: Patience + info.Regions.Allowance(), Wrong: wrong,
+		PatienceOf: requestPatience(h, info),
+	})
+}
+
+// WithServed returns the results of some faults with their field Served.
+func WithServed(faults []record.FaultResult, h history.History, info record.RunInfo, wrong map[int]bool) []record.FaultResult {
+	if !slices.ContainsFunc(h.Strikes, history.Strike.Struck) {
+		return faults
+	}
+	timeline := Timeline(h, info, wrong)
+	end := LoadEnd(h, info)
+	faults = slices.Clone(faults)
+	for _, s := range h.Strikes {
+		if f := faultWithID(faults, s.ID); f != nil && s.Struck() {
+			f.Served = servedDuring(s, timeline, end, info)
+		}
+	}
+	return faults
+}
+
+// longestOutage returns nil if there was no long outage. Earlier releases did not record how long a failover should take.
+func (m Metrics) longestOutage(rec Record) *record.LongOutage {
+	failover := rec.Info.ExpectedFailover
+	if failover == 0 || m.UnreliableTiming != "" || rec.Info.Application != nil { // the grid shows the outages of an application
+		return nil
+	}
+	var found *record.LongOutage
+	longest := millis.Of(longOutage(failover))
+	for _, s := range rec.History.Strikes {
+		if !s.Struck() || !s.TookEffect {
+			continue
+		}
+		if stopped := faultWithID(m.Faults, s.ID).Served.StoppedMS; stopped != nil && *stopped > longest && sparesMajority(s, rec) {
+			longest = *stopped
+			found = &record.LongOutage{Fault: s.ID, FailoverMS: millis.Of(failover)}
+		}
+	}
+	return found
 }

@@ -15,9 +15,9 @@ const HardlyServed = 0.1
 
 func DescribeOverload(still string) string { return "the host was overloaded (" + still + ")" }
 
-// TooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays
+// tooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays
 // proven. normal is the share of their time without an answer before the first fault.
-func TooBusy(rec Record, normal *float64) string {
+func tooBusy(rec Record, normal *float64) string {
 	if still := Stalls(rec.Events); still != "" {
 		return DescribeOverload(still)
 	}

@@ -1,0 +1,53 @@
+package facts
+
+import (
+	"sync"
+
+	"github.com/capsize-dev/capsize/harness/record"
+)
+
+// Facts is a record with the measurements that several rules need. Each is computed at its first use, and only once. Callers must not
+// change what they return.
+type Facts struct {
+	Record
+
+	Counts    func() Counts
+	Exposures func() []Exposure // by position among the strikes
+	// Intact is the record without the damaged nodes: see [WithoutDamagedNodes].
+	Intact func() Record
+	// Unanswered has the keys whose final reads have all failed.
+	Unanswered func() []*KeyReads
+	Idle       func() Idleness
+	UnderLoad  func() UnderLoad
+	Spread     func() Spread
+}
+
+// Of returns the facts of a record.
+func Of(rec Record) *Facts {
+	f := &Facts{Record: rec}
+	f.Counts = sync.OnceValue(func() Counts { return CountsOf(rec.History) })
+	f.Exposures = sync.OnceValue(func() []Exposure { return Exposures(rec.History) })
+	f.Intact = sync.OnceValue(func() Record { return WithoutDamagedNodes(rec) })
+	f.Unanswered = sync.OnceValue(func() []*KeyReads { return keysWithoutResponse(rec) })
+	f.Idle = sync.OnceValue(f.idleness)
+	f.UnderLoad = sync.OnceValue(func() UnderLoad { return underLoadOf(rec) })
+	f.Spread = sync.OnceValue(func() Spread { return spreadOf(rec) })
+	return f
+}
+
+// Damage returns the faults that corrupted files.
+func (f *Facts) Damage() Damage { return DamageIn(f.History.Strikes) }
+
+// Unread is [UnreadKeys].
+func (f *Facts) Unread() []*KeyReads { return withoutRateLimited(f.Unanswered(), f.Info) }
+
+// EventsOf returns the events of one kind.
+func (f *Facts) EventsOf(kind record.EventKind) []record.Event {
+	var events []record.Event
+	for _, e := range f.Events {
+		if e.Kind == kind {
+			events = append(events, e)
+		}
+	}
+	return events
+}

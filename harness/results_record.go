@@ -1,0 +1,85 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/store"
+)
+
+// Recorded is a run as it is on disk, which is all that is judged.
+type Recorded struct {
+	Info    RunInfo
+	History history.History
+	Events  []Event
+
+	claimed bool // the record is of an earlier version: see readInfo
+}
+
+// Open reads a run's folder. A run that was killed is read as far as it got. The files that are not there yet are
+// taken as empty, but run.json must be there.
+func Open(folder store.Folder) (Recorded, error) {
+	rec, err := readInfo(folder)
+	if err != nil {
+		return rec, err
+	}
+	if rec.Info.Schema != RunSchema {
+		return rec, fmt.Errorf("%s has schema %q, expected %q: the file was written by a different version of capsize",
+			folder.Path(store.RunFile), rec.Info.Schema, RunSchema)
+	}
+	if rec.History, err = readHistory(folder.Path(store.HistoryFile)); err != nil {
+		return rec, err
+	}
+	if rec.History.Strikes, err = history.ReadStrikesFile(folder.Path(store.FaultsFile)); err != nil {
+		return rec, err
+	}
+	err = rec.complete(rec.History, folder)
+	return rec, err
+}
+
+// complete adds the events and a history with its strikes to a record that has only run.json.
+func (rec *Recorded) complete(h history.History, folder store.Folder) error {
+	rec.History = facts.Annotate(rec.Info, h)
+	rec.History.Retention = history.KeepsRecords
+	if rec.Info.Retention {
+		rec.History.Retention = history.DiscardsRecords
+	}
+	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
+	rec.Events = append(rec.Events, withActions(events)...)
+	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
+		rec.History.Unclear = "a client violated the client protocol, so responses may have been matched to the wrong requests"
+	}
+	return err
+}
+
+// readHistory reads the ops of a run, which may have been archived with zstd. A file without a line is a run without an op, not a
+// broken file.
+func readHistory(path string) (history.History, error) {
+	info, err := os.Stat(path)
+	if errors.Is(err, os.ErrNotExist) {
+		path += ".zst"
+		info, err = os.Stat(path)
+	}
+	if errors.Is(err, os.ErrNotExist) || (err == nil && info.Size() == 0) {
+		return history.History{}, nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return history.History{}, err
+	}
+	defer func() { _ = file.Close() }()
+	return history.ReadJSONL(file, path)
+}
+
+// facts returns the run as the judge reads it.
+func (rec Recorded) facts() facts.Record {
+	return facts.Record{Info: rec.Info, History: rec.History, Events: rec.Events, Claimed: rec.claimed}
+}
+
+// WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no
+// datatype, unless the run has no other operations.
+func (rec Recorded) WorkloadHistory() history.History { return rec.facts().WorkloadHistory() }
