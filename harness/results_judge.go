@@ -117,3 +117,14 @@ func (res *Results) fail(err error) {
 	res.ErrorKind = ErrorKindOf(err)
 	res.setDecision(judge.Decide(res.withoutDoubts()))
 }
+
+// PartOf returns the results of a part of a run, such as one key, given those of the whole. The coverage rules are about a whole run, so a
+// part that has too few operations to meet them is inconclusive only if the run is.
+func (res *Results) PartOf(whole Results) Results {
+	part := *res
+	if part.Vacuous && !whole.Vacuous {
+		part.Coverage = whole.Coverage
+		part.setDecision(judge.Decide(part.withoutDoubts()))
+	}
+	return part
+}

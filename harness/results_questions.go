@@ -1,21 +1,109 @@
 package harness
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/internal/cause"
+	"github.com/capsize-dev/capsize/internal/invariant"
 )
 
-// This file has the questions that results answer by themselves, also after they were read from disk.
+// This file has the questions that commands and reports ask about a verdict, so that none of them has to decide again. They also work on
+// results that were read from disk. Several ask whether a run was conclusive, and each says how it differs from the others.
+
+// HasVerdict reports whether the run has a verdict without a reservation. That includes a violation, whatever else went wrong.
+func (res *Results) HasVerdict() bool {
+	return res.Verdict != Unknown && res.Verdict != Error && res.Inconclusive == ""
+}
+
+// Passed reports whether the run has a verdict, and no violation. It may have anomalies that nothing rules out.
+func (res *Results) Passed() bool { return res.HasVerdict() && res.Verdict != Invalid }
+
+// IsConclusive reports whether the run's metrics count. Unlike [Results.HasVerdict], it is false for a violation in a run that also failed
+// or missed a condition.
+func (res *Results) IsConclusive() bool {
+	_, hasUnmet := res.UnmetRule()
+	return res.HasVerdict() && res.Error == "" && !hasUnmet
+}
+
+// IsComplete reports whether the run did all that it was to do. Unlike [Results.IsConclusive], it does not ask what the checks decided.
+func (res *Results) IsComplete() bool {
+	_, hasUnmet := res.UnmetRule()
+	return res.Error == "" && !res.Interrupted && !res.Unfinished && len(res.Unconfirmed) == 0 && !hasUnmet
+}
+
+// CouldShowViolation reports whether the run would have shown a violation that its plan is known to show. Its verdict may still be unknown,
+// because other guarantees or required metrics are undecided.
+func (res *Results) CouldShowViolation() bool {
+	return res.IsComplete() && !slices.ContainsFunc(res.Checks, func(c Check) bool { return c.Verdict == Unknown })
+}
+
+// MayHide reports whether a replay that lacks a finding may have had it unnoticed. A replay is often cut short, so the conditions of a
+// whole run do not matter. Without final reads, the finding's check may be inconclusive although it would have shown the finding.
+func (res *Results) MayHide(f Finding, hadFinalReads bool) bool {
+	isUndecidedInvariant := func(r InvariantResult) bool { return invariant.FindingName(r.Name) == f.Name && r.Verdict == Unknown }
+	isUndecidedCheck := func(c Check) bool {
+		return len(c.Undecided) > 0 || hadFinalReads && c.Verdict == Unknown && c.Name == f.Check
+	}
+	return len(res.Unconfirmed) > 0 || slices.ContainsFunc(res.Invariants, isUndecidedInvariant) || slices.ContainsFunc(res.Checks, isUndecidedCheck)
+}
+
+// IsUndecided reports whether the verdict is unknown because a violation may have happened unseen, and not because the run did too little.
+func (res *Results) IsUndecided() bool { return res.Verdict == Unknown && !res.Vacuous }
+
+// UnmetRule returns the first coverage rule that the run did not meet.
+func (res *Results) UnmetRule() (rule CoverageRule, found bool) {
+	at := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
+	if at < 0 {
+		return CoverageRule{}, false
+	}
+	return res.Coverage[at], true
+}
+
+// Causes classifies an unknown verdict, the cause that most needs attention first. A run that did not finish has none. The type of its
+// elements is not part of the API.
+func (res *Results) Causes() []cause.Cause {
+	if res.Verdict != Unknown || res.Interrupted || res.Unfinished {
+		return nil
+	}
+	if len(res.Unconfirmed) > 0 {
+		return []cause.Cause{cause.Unconfirmed} // even a failure to recover may be the simulator's fault
+	}
+
+	var found []cause.Cause
+	switch {
+	case res.Vacuous:
+	case res.hasOnlyWeakChecks():
+		found = append(found, cause.FewOperations)
+	default:
+		found = append(found, cause.Undecided)
+	}
+	if len(res.Findings) > 0 && !res.Require.Given() { // with requirements, the user has accepted all other anomalies
+		found = append(found, cause.Anomaly)
+	}
+	for _, c := range res.Coverage {
+		if !c.Met {
+			found = append(found, rules.ByStoredName(c.Rule).Condition.Cause)
+		}
+	}
+	slices.SortFunc(found, func(a, b cause.Cause) int { return a.Rank() - b.Rank() })
+	return slices.Compact(found)
+}
+
+// hasOnlyWeakChecks reports whether the run is unknown because a checker had too little to check, and no other checker gave up.
+func (res *Results) hasOnlyWeakChecks() bool {
+	isReason := func(c Check) bool { return c.TooWeak && c.Reason == res.Reason }
+	gaveUp := func(c Check) bool { return c.Verdict == Unknown && !c.TooWeak }
+	return slices.ContainsFunc(res.Checks, isReason) && !slices.ContainsFunc(res.Checks, gaveUp)
+}
 
 // Met says of each requirement of the user, as [Needs] writes it, whether the run met it. A run without a verdict met none.
 func (res *Results) Met() map[string]Validity {
-	unmet := func(c CoverageRule) bool { return !c.Met }
-	shows := res.Verdict != Unknown && res.Verdict != Error && !slices.ContainsFunc(res.Coverage, unmet)
+	// Unlike IsConclusive, this lets a run that failed after a violation still show that other requirements hold.
+	_, hasUnmet := res.UnmetRule()
+	shows := res.Verdict != Unknown && res.Verdict != Error && !hasUnmet
 	all := map[string]Validity{}
 	for _, g := range res.Require.Violable() {
 		switch name := string(g); {
@@ -79,29 +167,6 @@ func (res *Results) BrokenPromise(f Finding) Guarantee {
 // LacksPower reports whether the first coverage rule that the run did not meet is about its [Power]. The detail of such a rule gives
 // the cause or the remedy.
 func (res *Results) LacksPower() bool {
-	first := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
-	return first >= 0 && rules.ByStoredName(res.Coverage[first].Rule) == rules.ByID(rules.EnoughPower)
-}
-
-// WrongOps returns the Index of each operation that a finding proves wrong: all of them if the check names them, and
-// otherwise those that its example and its proofs mark.
-func (res *Results) WrongOps() map[int]bool { return facts.WrongOps(res.Findings) }
-
-// ClientTime divides the time of the clients among their calls, in no order. A call owns the time until the next call of
-// its client, and the last one the time until the load ends. A client is a process number modulo the number of clients;
-// if that is not known, as for a history from elsewhere, there are no spans. The final reads do not count, and neither do
-// calls that were rate limited. Most workers of an [Application] are idle, so all those of a node count as one client.
-func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
-	return facts.ClientTime(h, info, res.WrongOps())
-}
-
-// Timeline returns when each node served reads and writes, for reports. The type of its result is not part of the API. It is empty for
-// a history that does not say how many clients it had.
-func (res *Results) Timeline(h history.History, info RunInfo) availability.Timeline {
-	return facts.Timeline(h, info, res.WrongOps())
-}
-
-// MeasureServed sets [FaultResult].Served of each fault, which the stored results of earlier releases lack.
-func (res *Results) MeasureServed(h history.History, info RunInfo) {
-	res.Faults = facts.WithServed(res.Faults, h, info, res.WrongOps())
+	first, found := res.UnmetRule()
+	return found && rules.ByStoredName(first.Rule).ID == rules.EnoughPower
 }

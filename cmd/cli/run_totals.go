@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -38,7 +39,7 @@ type seedOutcome struct {
 	Finding string `json:"finding,omitempty"` // the name of the most severe one
 	// Identities has the run's outcomes, the worst first, as a plan accepts them.
 	Identities []nights.Identity `json:"identities,omitempty"`
-	Cause      runcount.Cause    `json:"cause,omitempty"` // of an unknown verdict
+	Cause      cause.Cause       `json:"cause,omitempty"` // of an unknown verdict
 	// Repro has the options that the seed chose. It is empty if the command needs the run's directory, which may not be kept.
 	Repro string `json:"repro,omitempty"`
 }

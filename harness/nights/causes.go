@@ -9,9 +9,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/faultset"
 )
 
-// cause selects the runs of a [Group] among those with one outcome: by a known bug, a warning or a fault. The zero value stands for the
+// criterion selects the runs of a [Group] among those with one outcome: by a known bug, a warning or a fault. The zero value stands for the
 // runs that have none of the other causes.
-type cause struct {
+type criterion struct {
 	bug            harness.BugReference
 	warning, fault string
 }
@@ -21,14 +21,14 @@ const significance = faultset.Significance
 
 // division is the runs with one outcome that have one cause.
 type division struct {
-	cause
+	criterion
 	runs []*Run
 }
 
 // divide explains the runs with an outcome by comparing them with the runs that passed. It sets aside all runs with the likeliest cause and
 // looks again among the others, where a frequent bug no longer outnumbers a rare one.
 func divide(id Identity, failed, passed []*Run) (all []division) {
-	setAside := func(c cause, matches func(*Run) bool) {
+	setAside := func(c criterion, matches func(*Run) bool) {
 		var own []*Run
 		own, failed = partition(failed, matches)
 		_, passed = partition(passed, matches)
@@ -42,13 +42,13 @@ func divide(id Identity, failed, passed []*Run) (all []division) {
 	for len(failed) > 0 {
 		if i := slices.IndexFunc(failed, func(r *Run) bool { return bugOf(r).Title != "" }); i >= 0 {
 			bug := bugOf(failed[i])
-			setAside(cause{bug: bug}, func(r *Run) bool { return bugOf(r) == bug })
+			setAside(criterion{bug: bug}, func(r *Run) bool { return bugOf(r) == bug })
 		} else if warning := likeliestWarning(failed, passed); warning != "" {
-			setAside(cause{warning: warning}, logged(warning))
+			setAside(criterion{warning: warning}, logged(warning))
 		} else if fault, p := likeliestFault(slices.Concat(failed, passed), failed); p < significance {
-			setAside(cause{fault: fault}, func(r *Run) bool { return r.hasFault(fault) })
+			setAside(criterion{fault: fault}, func(r *Run) bool { return r.hasFault(fault) })
 		} else {
-			setAside(cause{}, func(*Run) bool { return true })
+			setAside(criterion{}, func(*Run) bool { return true })
 		}
 	}
 	return all

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -112,7 +113,7 @@ func (n *Night) weigh(r *Run, outcomes map[outcomeKey]Failure) runcount.Run {
 	tolerated := accepted
 	if n.FailOn != FailOnKnown {
 		tolerated = known
-		counted.Cause = runcount.Cause(r.weighedCause())
+		counted.Cause = cause.Cause(r.weighedCause())
 	}
 	hasCause := r.Verdict == harness.Unknown && len(r.outcomes()) > 0
 	counted.Expected = r.NoVerdict() && r.Supplements != "" || hasCause && n.standingOf(r, outcomes) <= tolerated

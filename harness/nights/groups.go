@@ -170,7 +170,7 @@ func (r *Run) addsExample(o Observation, failed, passed []*Run) bool {
 	divisions := divide(o.Identity, append(compared, r), passed)
 	own := divisions[slices.IndexFunc(divisions, func(d division) bool { return slices.Contains(d.runs, r) })]
 	kept, _ = partition(own.runs, func(other *Run) bool { return other != r && other.Folder != "" })
-	if r.Faults == faultname.Swarm && own.cause == (cause{}) && !o.isCrash() {
+	if r.Faults == faultname.Swarm && own.criterion == (criterion{}) && !o.isCrash() {
 		return len(kept) < keptUnexplained
 	}
 	return len(kept) < keptOfGroup

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
@@ -154,7 +155,7 @@ func (n *Night) newsOfRuns(summary runcount.Summary, others []news) (all []news)
 	switch changed := slices.IndexFunc(n.Inconclusive, Failure.IsNews); {
 	case changed >= 0 && isHeadline:
 		f := n.Inconclusive[changed]
-		all = append(all, news{exitcode.Unknown, fmt.Sprintf("%s in %s: no verdict after %s.", f.Change(), f.Target, runcount.Cause(f.Cause).Phrase())})
+		all = append(all, news{exitcode.Unknown, fmt.Sprintf("%s in %s: no verdict after %s.", f.Change(), f.Target, cause.Cause(f.Cause).Phrase())})
 	case changed >= 0 || inconclusive > 0:
 		all = append(all, news{exitcode.Unknown, fmt.Sprintf("%d of %s reached no verdict.", summary.Unknown, total)})
 	}

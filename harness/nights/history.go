@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
@@ -144,7 +145,7 @@ func (r Run) counted() runcount.Run {
 	}
 	return runcount.Run{
 		Test: cmp.Or(r.Supplements, r.Cell), Seed: r.Seed, Exit: exit, Runs: r.Runs, Simulated: r.Virtual,
-		Cause: runcount.Cause(r.Cause), What: r.What, Folder: r.Folder, Command: r.Command,
+		Cause: cause.Cause(r.Cause), What: r.What, Folder: r.Folder, Command: r.Command,
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/crash"
-	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // Identity names an outcome of a target's runs. The history, the groups, the exit code and the accepted failures of a plan all use it. It is
@@ -88,7 +88,7 @@ func (o Observation) isAnomaly() bool { return o.Cause == "" && !o.isCrash() }
 
 func (o Observation) isCrash() bool { return o.Cause == "" && string(o.Identity) != o.Anomaly }
 
-func (o Observation) isWeak() bool { return runcount.Cause(o.Cause).IsWeak() }
+func (o Observation) isWeak() bool { return cause.Cause(o.Cause).IsWeak() }
 
 // ObservationsOf returns the outcomes that decide the verdict of a run, the worst first. A valid run has none, and neither has one that
 // was interrupted or ended with an error.
@@ -143,29 +143,29 @@ func decisiveFindings(res harness.Results) []harness.Finding {
 
 // causesIn returns the causes of an unknown verdict. A weakness counts only by itself, because it usually follows from any other cause.
 func causesIn(res harness.Results) (all []Observation) {
-	for _, cause := range runcount.CausesOf(res) {
+	for _, c := range res.Causes() {
 		switch {
-		case cause == runcount.Anomaly: // the target allows it, so it does not make the other causes worse
-		case cause == runcount.Unconfirmed:
+		case c == cause.Anomaly: // the target allows it, so it does not make the other causes worse
+		case c == cause.Unconfirmed:
 			worst := slices.MinFunc(res.Unconfirmed, func(a, b harness.Finding) int { return a.Rank - b.Rank })
 			all = append(all, unconfirmed(observationOf(worst)))
-		case !cause.IsWeak() || len(all) == 0:
-			all = append(all, causeObservation(string(cause)))
+		case !c.IsWeak() || len(all) == 0:
+			all = append(all, causeObservation(string(c)))
 		}
 	}
 	return all
 }
 
 func unconfirmed(finding Observation) Observation {
-	o := Observation{Identity: identityOf(inconclusive, "unconfirmed "+string(finding.Identity)), Cause: string(runcount.Unconfirmed)}
+	o := Observation{Identity: identityOf(inconclusive, "unconfirmed "+string(finding.Identity)), Cause: string(cause.Unconfirmed)}
 	if finding.Formerly != "" {
 		o.Formerly = identityOf(inconclusive, "unconfirmed "+string(finding.Formerly))
 	}
 	return o
 }
 
-func causeObservation(cause string) Observation {
-	return Observation{Identity: identityOf(inconclusive, cause), Cause: cause}
+func causeObservation(name string) Observation {
+	return Observation{Identity: identityOf(inconclusive, name), Cause: name}
 }
 
 // SetObservations records the outcomes of a run.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/cause"
 )
 
 // Row is a target under each of the faults.
@@ -100,7 +100,7 @@ func (t *Tally) add(r Run, s standing) {
 	switch {
 	case r.NoVerdict():
 		t.NoVerdict += r.count()
-		if !runcount.Cause(r.weighedCause()).IsWeak() {
+		if !cause.Cause(r.weighedCause()).IsWeak() {
 			t.Unexcused += r.count()
 		}
 	case !r.Failed():

@@ -9,14 +9,13 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // outcome returns results with some findings or causes: "lost write", "crash:MESSAGE:PLACE", "?no-recovery" or another cause.
 // Without any, they are valid.
 func outcome(names ...string) harness.Results {
 	res := harness.Results{Target: "db", Verdict: harness.Valid, Vacuous: !slices.Contains(names, "?undecided")}
-	rules := map[string]string{"?no-recovery": rulename.Recovered, "?few-operations": rulename.EnoughOperations, "?low-power": rulename.Detected}
+	rules := map[string]string{"?no-recovery": "the cluster recovered before the final reads", "?few-operations": "every type of operation succeeded often enough", "?low-power": " would have been detected"}
 	for i, name := range names {
 		parts := strings.Split(name, ":")
 		f := harness.Finding{Name: parts[0], Promised: true, Rank: i, Guarantee: harness.Linearizable}

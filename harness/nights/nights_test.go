@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/cause"
 )
 
 func run(night, cell string, seed uint64, verdict harness.Validity) Run {
 	r := Run{Night: night, Cell: cell, Target: cell, Faults: "kill", Seed: seed, Verdict: verdict}
 	if verdict == harness.Unknown {
-		r.Cause = string(runcount.LowPower)
+		r.Cause = string(cause.LowPower)
 	}
 	if verdict == harness.Invalid {
 		r.Failure = Fingerprint{Target: cell, Guarantee: harness.Linearizable, Anomaly: "stale read", Faults: "kill"}

@@ -47,7 +47,7 @@ func journalOutcome(original, again harness.Results) string {
 	switch {
 	case slices.ContainsFunc(again.Findings, isSame):
 		return replay.Remains
-	case again.Verdict != harness.Valid && again.Verdict != harness.Allowed, again.Inconclusive != "":
+	case !again.Passed():
 		return replay.Inconclusive // another violation may be the same bug
 	case !slices.EqualFunc(beforePowerLoss(original), beforePowerLoss(again), isSameOperation):
 		return replay.Inconclusive

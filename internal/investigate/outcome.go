@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/invariant"
 	"github.com/capsize-dev/capsize/internal/nodelog"
 	"github.com/capsize-dev/capsize/internal/why"
 )
@@ -21,8 +20,7 @@ type outcome struct {
 	silent    bool   // after a message was withheld, the violation's node served no operation like the anomalous one
 }
 
-// outcomeOf classifies the results of a replay. Without final reads, a check may be inconclusive although it would have shown the
-// violation.
+// outcomeOf classifies the results of a replay.
 func outcomeOf(res harness.Results, v why.Violation, finalReads bool) outcome {
 	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return isSame(f, v) }) {
 		return outcome{failed: true}
@@ -30,16 +28,7 @@ func outcomeOf(res harness.Results, v why.Violation, finalReads bool) outcome {
 	if found := violationsOf(res); len(found) > 0 && (res.Verdict == harness.Invalid || !v.Finding.Promised && !v.Finding.Required) {
 		return outcome{other: found[0].Name}
 	}
-
-	for _, check := range res.Invariants {
-		if invariant.FindingName(check.Name) == v.Finding.Name && check.Verdict == harness.Unknown {
-			return outcome{noVerdict: true}
-		}
-	}
-	undecided := func(c harness.Check) bool {
-		return len(c.Undecided) > 0 || finalReads && c.Verdict == harness.Unknown && c.Name == v.Finding.Check
-	}
-	return outcome{noVerdict: len(res.Unconfirmed) > 0 || slices.ContainsFunc(res.Checks, undecided)}
+	return outcome{noVerdict: res.MayHide(v.Finding, finalReads)}
 }
 
 // isSilenced reports whether the node of a violation has served no operation of the anomalous kind that was invoked after some time.

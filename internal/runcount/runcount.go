@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 )
 
@@ -78,7 +79,7 @@ type Run struct {
 	Expected bool
 
 	// The rest matters only for a run without a verdict.
-	Cause   Cause
+	Cause   cause.Cause
 	What    string
 	Folder  string // "" if the run was not kept
 	Command string
@@ -100,7 +101,7 @@ var varying = regexp.MustCompile(`\(.*\)|\S*\d\S*`)
 // reasonKey is the same for runs with the same reason.
 type reasonKey struct {
 	failed, excused, expected bool
-	cause                     Cause
+	cause                     cause.Cause
 	text                      string
 }
 
@@ -163,6 +164,6 @@ func (t *Tally) Expects(r Run) bool {
 }
 
 // Has reports whether some run has no verdict because of a cause.
-func (t *Tally) Has(cause Cause) bool {
-	return slices.ContainsFunc(t.noVerdict, func(r Run) bool { return r.Cause == cause })
+func (t *Tally) Has(c cause.Cause) bool {
+	return slices.ContainsFunc(t.noVerdict, func(r Run) bool { return r.Cause == c })
 }

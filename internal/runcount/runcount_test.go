@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func vacuous(unmet ...string) harness.Results {
@@ -18,42 +18,42 @@ func vacuous(unmet ...string) harness.Results {
 }
 
 func TestOnlyAWeakRunIsExcused(t *testing.T) {
-	withFinding := vacuous(rulename.EnoughOperations)
+	withFinding := vacuous("every type of operation succeeded often enough")
 	withFinding.Findings = []harness.Finding{{Name: "stale read"}}
-	undecided := vacuous(rulename.EnoughOperations)
+	undecided := vacuous("every type of operation succeeded often enough")
 	undecided.Vacuous = false
 	weakCheck := harness.Check{Reason: "no lease expired", TooWeak: true}
 
 	for _, c := range []struct {
 		res  harness.Results
-		want Cause
+		want cause.Cause
 		exit int
 	}{
-		{vacuous(rulename.EnoughOperations), FewOperations, exitcode.Valid},
-		{vacuous("a stale read" + rulename.Detected), LowPower, exitcode.Valid},
-		{vacuous(rulename.EnoughOperations, rulename.Recovered), NoRecovery, exitcode.Unknown},
-		{vacuous(rulename.SomeFault, "a rule that is added later"), UnmetRule, exitcode.Unknown},
+		{vacuous("every type of operation succeeded often enough"), cause.FewOperations, exitcode.Valid},
+		{vacuous("a stale read would have been detected"), cause.LowPower, exitcode.Valid},
+		{vacuous("every type of operation succeeded often enough", "the cluster recovered before the final reads"), cause.NoRecovery, exitcode.Unknown},
+		{vacuous("a fault took effect", "a rule that is added later"), cause.UnmetRule, exitcode.Unknown},
 		{vacuous(), "", exitcode.Unknown},
-		{withFinding, Anomaly, exitcode.Unknown},
-		{undecided, Undecided, exitcode.Unknown},
-		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck}}, FewOperations, exitcode.Valid},
-		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck, {Reason: "it gave up"}}}, Undecided, exitcode.Unknown},
-		{harness.Results{Reason: "no checker used 3 responses", Checks: []harness.Check{weakCheck}}, Undecided, exitcode.Unknown},
-		{harness.Results{Unconfirmed: withFinding.Findings}, Unconfirmed, exitcode.Unknown},
+		{withFinding, cause.Anomaly, exitcode.Unknown},
+		{undecided, cause.Undecided, exitcode.Unknown},
+		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck}}, cause.FewOperations, exitcode.Valid},
+		{harness.Results{Reason: "no lease expired", Checks: []harness.Check{weakCheck, {Reason: "it gave up"}}}, cause.Undecided, exitcode.Unknown},
+		{harness.Results{Reason: "no checker used 3 responses", Checks: []harness.Check{weakCheck}}, cause.Undecided, exitcode.Unknown},
+		{harness.Results{Unconfirmed: withFinding.Findings}, cause.Unconfirmed, exitcode.Unknown},
 	} {
 		var tally Tally
 		for range 99 {
 			tally.Add(Run{Exit: exitcode.Valid, Simulated: true})
 		}
-		cause := CauseOf(c.res)
-		tally.Add(Run{Exit: exitcode.Unknown, Simulated: true, Cause: cause})
+		got := CauseOf(c.res)
+		tally.Add(Run{Exit: exitcode.Unknown, Simulated: true, Cause: got})
 		strict := tally.Summarize(Policy{})
 		lenient := tally.Summarize(Policy{MaxWeak: AnyWeak, Verdicts: []int{exitcode.Valid}})
 		if passes := c.exit == exitcode.Valid; lenient.Reasons[0].Tolerated != passes || (lenient.Doubts == "") != passes {
-			t.Errorf("%q: the summary contradicts exit code %d: %+v", cause, c.exit, lenient)
+			t.Errorf("%q: the summary contradicts exit code %d: %+v", got, c.exit, lenient)
 		}
-		if cause != c.want || strict.Exit != c.exit || lenient.Exit != c.exit {
-			t.Errorf("got the cause %q and exit code %d, want %q and %d", cause, strict.Exit, c.want, c.exit)
+		if got != c.want || strict.Exit != c.exit || lenient.Exit != c.exit {
+			t.Errorf("got the cause %q and exit code %d, want %q and %d", got, strict.Exit, c.want, c.exit)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func TestWeakRunsNeedSimulationAndAMajority(t *testing.T) {
 		tally.Add(Run{Test: "a"})
 		tally.Add(Run{Test: "a"})
 		c.weak.Exit = exitcode.Unknown
-		c.weak.Cause = LowPower
+		c.weak.Cause = cause.LowPower
 		tally.Add(c.weak)
 		if got := tally.Summarize(Policy{}).Exit; got != c.want {
 			t.Errorf("%+v: got exit code %d, want %d", c.weak, got, c.want)
@@ -83,9 +83,9 @@ func TestEveryRunIsCountedAndEveryReasonHasASeed(t *testing.T) {
 	var tally Tally
 	for _, r := range []Run{
 		{Seed: 1}, {Seed: 2, Exit: exitcode.Violation}, {Seed: 3, Exit: exitcode.Environment}, {Seed: 4, Exit: exitcode.Interrupted},
-		{Seed: 6, Exit: exitcode.Unknown, Cause: LowPower, What: "one text"},
-		{Seed: 5, Exit: exitcode.Unknown, Cause: LowPower, What: "another text"},
-		{Seed: 7, Exit: exitcode.Unknown, Cause: NoRecovery},
+		{Seed: 6, Exit: exitcode.Unknown, Cause: cause.LowPower, What: "one text"},
+		{Seed: 5, Exit: exitcode.Unknown, Cause: cause.LowPower, What: "another text"},
+		{Seed: 7, Exit: exitcode.Unknown, Cause: cause.NoRecovery},
 	} {
 		tally.Add(r)
 	}

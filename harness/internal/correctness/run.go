@@ -1,10 +1,10 @@
 package correctness
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
@@ -58,7 +58,7 @@ func (run Run) CanPass() bool {
 			return false
 		}
 	}
-	return IsConclusive(run.Results) && !run.IsPartial
+	return run.Results.IsConclusive() && !run.IsPartial
 }
 
 // Violates reports whether the run is a counterexample to its own requirements.
@@ -79,31 +79,17 @@ func requiredOf(runs ...Run) (required []harness.Guarantee) {
 	return required
 }
 
-// IsConclusive reports whether a run has a verdict and met the conditions of a valid one, so that its figures count.
-func IsConclusive(r harness.Results) bool {
-	return r.Error == "" && r.Verdict != harness.Unknown && r.Inconclusive == "" && UnmetRule(r) == ""
-}
-
-// UnmetRule says what a run lacked to be able to find a violation, or returns "".
-func UnmetRule(r harness.Results) string {
-	at := slices.IndexFunc(r.Coverage, func(rule harness.CoverageRule) bool { return !rule.Met })
-	if at < 0 {
-		return ""
-	}
-	return cmp.Or(r.Coverage[at].Detail, r.Coverage[at].Rule)
-}
-
 // suspectCauses are those of inconclusive runs that may contain a violation.
-var suspectCauses = []runcount.Cause{runcount.Unconfirmed, runcount.Undecided, runcount.NoRecovery}
+var suspectCauses = []cause.Cause{cause.Unconfirmed, cause.Undecided, cause.NoRecovery}
 
 // IsSuspect reports whether an inconclusive run may contain a violation. A swarm may leave a cluster that needs an operator, which says
 // nothing about the requirements.
 func (run Run) IsSuspect() bool {
-	cause := runcount.CauseOf(run.Results)
-	if run.Kind == FlatOut || run.Kind == Swarm && cause == runcount.NoRecovery {
+	first := runcount.CauseOf(run.Results)
+	if run.Kind == FlatOut || run.Kind == Swarm && first == cause.NoRecovery {
 		return false
 	}
-	return slices.Contains(suspectCauses, cause)
+	return slices.Contains(suspectCauses, first)
 }
 
 // Severity returns the keys by which runs are ordered from the best to the worst.

@@ -112,5 +112,5 @@ func ShellEnviron(t *testing.T) []string {
 // IsValidExcept reports whether a run is valid, or is conclusive and has only tolerated anomalies, which its target does not rule out.
 func IsValidExcept(res harness.Results, tolerated []string) bool {
 	isOther := func(name string) bool { return !slices.Contains(tolerated, name) }
-	return res.Verdict == harness.Valid || res.Verdict == harness.Allowed && res.Inconclusive == "" && !slices.ContainsFunc(Anomalies(res), isOther)
+	return res.Passed() && !slices.ContainsFunc(Anomalies(res), isOther)
 }

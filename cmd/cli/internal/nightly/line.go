@@ -57,7 +57,7 @@ func runLine(e pool.Result, of Test) nights.Run {
 			r.What = cmp.Or(res.Inconclusive, r.What)
 		}
 		r.Command = rerunCommand(e)
-		r.Undecided = r.Verdict == harness.Unknown && !res.Vacuous
+		r.Undecided = res.IsUndecided()
 		r.Cause = string(runcount.CauseOf(res))
 		r.Anomalies = nights.AnomaliesOf(res)
 		r.Unrelated = of.published != nil && r.Found() && !of.published.ShownBy(res.Findings)

@@ -7,7 +7,6 @@ package pool
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -72,9 +71,7 @@ type Result struct {
 }
 
 // HasVerdict reports whether the run was conclusive, whether or not it found a violation.
-func (r Result) HasVerdict() bool {
-	return r.Err == nil && r.Results.Verdict != harness.Unknown && r.Results.Verdict != harness.Error && r.Results.Inconclusive == ""
-}
+func (r Result) HasVerdict() bool { return r.Err == nil && r.Results.HasVerdict() }
 
 // Refused reports whether the plan was invalid. Repeating such a job is pointless.
 func (r Result) Refused() bool {
@@ -149,15 +146,4 @@ func notify(callback func()) {
 	if callback != nil {
 		callback()
 	}
-}
-
-// CouldShowViolation reports whether a run would have shown a violation that its plan is known to show. The run may be too small
-// to show others, which makes its verdict unknown.
-func (r Result) CouldShowViolation() bool {
-	res := r.Results
-	if r.Err != nil || res.Error != "" || res.Interrupted || res.Unfinished || len(res.Unconfirmed) > 0 {
-		return false
-	}
-	return !slices.ContainsFunc(res.Coverage, func(c harness.CoverageRule) bool { return !c.Met }) &&
-		!slices.ContainsFunc(res.Checks, func(c harness.Check) bool { return c.Verdict == harness.Unknown })
 }

@@ -67,22 +67,6 @@ func nearKeys(key string, keys []string) []string {
 	return near
 }
 
-// withCoverageOf returns the result of one key that has too few operations to be conclusive by itself. The rules of
-// coverage are about a whole run, so the key is inconclusive only if the run is.
-func withCoverageOf(run, key harness.Results) harness.Results {
-	if run.Vacuous {
-		return key
-	}
-	key.Coverage = run.Coverage
-	key.Vacuous = false
-	if len(key.Findings) > 0 {
-		key.Verdict, key.Reason = harness.Allowed, key.Findings[0].Summary
-	} else {
-		key.Verdict, key.Reason = harness.Valid, "no violation was found on this key"
-	}
-	return key
-}
-
 // CheckKey checks the operations of one key. ref is how the user has named the history.
 func (s Subject) CheckKey(ctx context.Context, key, ref string) (res harness.Results, err error) {
 	part := s
@@ -91,7 +75,7 @@ func (s Subject) CheckKey(ctx context.Context, key, ref string) (res harness.Res
 	}
 	res = part.Check(ctx)
 	if res.Vacuous {
-		res = withCoverageOf(s.Check(ctx), res)
+		res = res.PartOf(s.Check(ctx))
 	}
 	return res, nil
 }

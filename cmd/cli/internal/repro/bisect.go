@@ -5,8 +5,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // BisectPlan looks for a violation in the runs of "run --runs". Unlike "repro --bisect", it needs no recorded run, so its
@@ -39,7 +39,7 @@ func (t *recurrence) bisected(runs int) int {
 	switch {
 	case t.rate.Hits > 0:
 		return exitcode.Violation
-	case t.rate.Runs < runs, t.tally.Has(runcount.Unconfirmed): // the finding may be the violation
+	case t.rate.Runs < runs, t.tally.Has(cause.Unconfirmed): // the finding may be the violation
 		return exitcode.SkipCommit
 	}
 	return exitcode.Valid

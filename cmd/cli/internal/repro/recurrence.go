@@ -41,7 +41,7 @@ func (t *recurrence) add(e pool.Result, want nights.Fingerprint) (hit bool) {
 		t.shownAnomaly = found[0].Anomaly
 	case len(found) > 0:
 		t.others = append(t.others, found[0])
-	case !e.CouldShowViolation():
+	case e.Err != nil || !e.Results.CouldShowViolation():
 		t.silent++
 		return false
 	}

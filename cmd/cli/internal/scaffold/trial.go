@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -63,7 +62,7 @@ func (pr Project) trial(ctx context.Context, p plans.Plan) error {
 		return errors.New(res.Unsimulated[0].Text)
 	case res.Divergence != "":
 		return errors.New("its runs are not deterministic")
-	case !pool.Result{Results: res}.CouldShowViolation():
+	case !res.CouldShowViolation():
 		return errors.New("a run without faults was inconclusive: " + report.Brief(res))
 	}
 

@@ -8,7 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/prose"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
@@ -19,7 +18,7 @@ var anomalies = &Rule{
 	OfHistory: true,
 	Doc: "The workload's checker found operations that no correct system could have returned. The anomaly is a violation if it breaks " +
 		"a guarantee that the target promises or that you require. Replicas that still differ are not reported if capsize itself stalled.",
-	Remedy: remedy.Textf("run %s to see the operations that prove it", cmdline.New("explain", "RUN")),
+	Remedy: remedy.Textf("compare the counterexample with what the nodes logged at that time"),
 	Apply: func(p *Pass) {
 		for _, f := range p.Anomalies {
 			p.Find(f)

@@ -23,7 +23,7 @@ type Rule struct {
 	ID    record.RuleID
 	Stage Stage
 	// OfHistory marks a rule that needs nothing but the workload's history. It applies again to each history that [Pass.Recheck] gets,
-	// and comes before the rules that need [Findings].Metrics.
+	// and comes before the rules that need [State].Metrics.
 	OfHistory bool
 	// Only is nil if the rule applies to every record.
 	Only *Scope
@@ -70,7 +70,7 @@ var (
 // Condition is what a run must meet for its verdict to be conclusive.
 type Condition struct {
 	// Stored is the condition's name among the coverage rules of results.json. It never changes. It is "" for a condition that other
-	// fields of the results show. With a Suffix, each report supplies the beginning of the name.
+	// fields of the results show. With IsSuffix, each report supplies the beginning of the name.
 	Stored   string
 	IsSuffix bool
 	Weight   Weight
@@ -120,17 +120,17 @@ func ByID(id record.RuleID) *Rule {
 	return nil
 }
 
-// ByStoredName returns the rule of a condition that an earlier release stored without an ID, or nil. Of several rules with one name, it
-// returns the first in the latest stage. They all have the same cause and the same kind of advice.
+// ByStoredName returns the rule of a condition in results.json. Of several rules with one name, it returns the first in the latest stage;
+// they all have the same cause and the same kind of advice. For the name of a later release, it returns a rule that has only a Condition.
 func ByStoredName(name string) *Rule {
-	var found *Rule
+	found := &Rule{Condition: &Condition{Stored: name, Cause: cause.UnmetRule}}
 	for _, r := range All {
 		c := r.Condition
 		if c == nil || c.Stored == "" {
 			continue
 		}
 		hasName := name == c.Stored || c.IsSuffix && strings.HasSuffix(name, c.Stored)
-		if hasName && (found == nil || r.Stage > found.Stage) {
+		if hasName && r.Stage > found.Stage {
 			found = r
 		}
 	}

@@ -195,7 +195,7 @@ func promised(f harness.Finding) bool { return f.Promised }
 // countLost adds the lost writes of a run, and those that were acknowledged.
 func (c *Compared) countLost(in figure.Input) {
 	lost, atLeast := run.LostWrites(in)
-	if lost == 0 && !correctness.IsConclusive(in.Results) {
+	if lost == 0 && !in.Results.IsConclusive() {
 		return // it does not show that its writes survived
 	}
 

@@ -73,7 +73,7 @@ func (c *Compared) notes() []string {
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
 	}
-	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in figure.Input) bool { return correctness.IsConclusive(in.Results) }); len(left) > 0 {
+	if left := slices.DeleteFunc(slices.Clone(c.runs), func(in figure.Input) bool { return in.Results.IsConclusive() }); len(left) > 0 {
 		notes = append(notes, fmt.Sprintf("The metrics exclude %s: %s",
 			harness.Counted(len(left), "inconclusive run"), whyInconclusive(left[0].Results)))
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/rulename"
 	"github.com/capsize-dev/capsize/internal/testtier"
 )
 
@@ -40,7 +39,7 @@ func TestComparison(t *testing.T) {
 		in.Results.Require = need
 		in.Results.Verdict, in.Results.Reason = harness.Unknown, "too few writes succeeded"
 		in.Results.Vacuous = true
-		in.Results.Coverage = []harness.CoverageRule{{Rule: rulename.EnoughOperations, Detail: in.Results.Reason}}
+		in.Results.Coverage = []harness.CoverageRule{{Rule: "every type of operation succeeded often enough", Detail: in.Results.Reason}}
 		hollow.Add(in)
 	}
 	sound.Add(reporttest.Broken(400))
@@ -150,8 +149,8 @@ func TestOneSuspectRunKeepsATargetFromBeingCorrect(t *testing.T) {
 	}{
 		"unconfirmed": {func(r *harness.Results) { r.Unconfirmed = []harness.Finding{{Name: "stale read"}} }, true},
 		"undecided":   {func(*harness.Results) {}, true},
-		"no recovery": {unmet(rulename.Recovered), true},
-		"weak":        {unmet(rulename.EnoughOperations), false},
+		"no recovery": {unmet("the cluster recovered before the final reads"), true},
+		"weak":        {unmet("every type of operation succeeded often enough"), false},
 	} {
 		inconclusive := reporttest.Valid(200)
 		inconclusive.Results.Verdict = harness.Unknown

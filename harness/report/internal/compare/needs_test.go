@@ -10,7 +10,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 const vendorPage = "https://kv.example/guarantees"
@@ -149,7 +148,7 @@ func TestFurtherRunsCountAgainstWhatWasRequired(t *testing.T) {
 
 func TestARepeatDecidesWhatAWeakRunLeftOpen(t *testing.T) {
 	weak := reporttest.Inconclusive(400)
-	weak.Results.Coverage = []harness.CoverageRule{{Rule: rulename.EnoughOperations}}
+	weak.Results.Coverage = []harness.CoverageRule{{Rule: "every type of operation succeeded often enough"}}
 	suspect := reporttest.Inconclusive(400)
 	suspect.Results.Unconfirmed = reporttest.Lossy().Results.Findings
 

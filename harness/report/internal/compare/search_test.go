@@ -8,7 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func TestASearchSupportsOrRefutesATarget(t *testing.T) {
@@ -30,8 +29,8 @@ func TestASearchSupportsOrRefutesATarget(t *testing.T) {
 		need         correctness.Standing
 	}{
 		"clean":           {reporttest.Valid(400), 0, "✓ 60 runs (failure rate ≤4.9%)", "Choose kv.", correctness.NeedHeld},
-		"weak":            {inconclusive(rulename.EnoughOperations), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
-		"no recovery":     {inconclusive(rulename.Recovered), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
+		"weak":            {inconclusive("every type of operation succeeded often enough"), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
+		"no recovery":     {inconclusive("the cluster recovered before the final reads"), 0, "✓ 59 runs (failure rate ≤5%)", "Choose kv.", correctness.NeedHeld},
 		"another promise": {crashed, 1, "✓ 60 runs (failure rate ≤4.9%); tolerated: crash", "Choose kv.", correctness.NeedHeld},
 		"lost write":      {reporttest.Lossy(), 1, "✗ lost 3 writes (in 1 of 60 runs)", "No setting met", correctness.NeedBroken},
 		"unconfirmed":     {unconfirmed, 1, "? inconclusive", "No setting is known", correctness.NeedUndecided},

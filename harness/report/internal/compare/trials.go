@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -111,7 +112,7 @@ func (c *Compared) AddTrial(kind Trial, in figure.Input) {
 	evidence := evidenceOf(kind, in)
 	result := trialResult{kind: kind, run: len(c.evidence), folder: in.Folder}
 	c.BrokePromise = c.BrokePromise || slices.ContainsFunc(r.Findings, promised)
-	if kind == FlatOut && correctness.IsConclusive(r) {
+	if kind == FlatOut && r.IsConclusive() {
 		c.Rate = run.Throughput(in)
 	}
 
@@ -120,7 +121,7 @@ func (c *Compared) AddTrial(kind Trial, in figure.Input) {
 	}
 
 	result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()
-	if metric, measuresOutage := trialOutages[kind]; measuresOutage && (correctness.IsConclusive(r) || result.hasLongOutage) {
+	if metric, measuresOutage := trialOutages[kind]; measuresOutage && (r.IsConclusive() || result.hasLongOutage) {
 		result.outage = run.MetricsOf(in)[metric.ofRun]
 	}
 
@@ -192,8 +193,8 @@ func whyInconclusive(r harness.Results) string {
 		first, _, _ := strings.Cut(r.Error, "\n")
 		return layout.Sentence(first)
 	}
-	if why := correctness.UnmetRule(r); why != "" {
-		return layout.Sentence(why)
+	if unmet, found := r.UnmetRule(); found {
+		return layout.Sentence(cmp.Or(unmet.Detail, unmet.Rule))
 	}
 	if r.Verdict == harness.Unknown {
 		return run.Brief(r)

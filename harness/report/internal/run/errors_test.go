@@ -13,7 +13,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func TestOperationsThatAlmostNeverSucceed(t *testing.T) {
@@ -102,7 +101,7 @@ func TestACounterexampleShowsErrors(t *testing.T) {
 }
 
 func TestALongerLoadIsNotAdvisedForWhatFailedAfterIt(t *testing.T) {
-	for _, rule := range []string{rulename.Recovered, rulename.EveryKey} {
+	for _, rule := range []string{"the cluster recovered before the final reads", "every key with an acknowledged write was read after the load"} {
 		in := figure.Input{Info: harness.RunInfo{Schema: harness.RunSchema}}
 		in.Results.Verdict = harness.Unknown
 		in.Results.Coverage = []harness.CoverageRule{{Rule: rule}}

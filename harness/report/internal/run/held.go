@@ -35,10 +35,8 @@ func heldSteps(in figure.Input) []step {
 // heldGuarantees returns the strongest guarantees that the checks verified. It returns none if no guarantee is undecided, or if the
 // doubt concerns the whole run.
 func heldGuarantees(r harness.Results) []string {
-	isUnmet := func(rule harness.CoverageRule) bool { return !rule.Met }
 	isUndecided := func(c harness.Check) bool { return c.Verdict == harness.Unknown || len(c.WhyUnknown) > 0 }
-	if r.Interrupted || r.Unfinished || len(r.Unconfirmed) > 0 || slices.ContainsFunc(r.Coverage, isUnmet) ||
-		!slices.ContainsFunc(r.Checks, isUndecided) {
+	if !r.IsComplete() || !slices.ContainsFunc(r.Checks, isUndecided) {
 		return nil
 	}
 

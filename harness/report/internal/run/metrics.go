@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
-	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
@@ -210,7 +209,7 @@ func LostReading(in figure.Input) (r Reading, known bool) {
 	isDurable := func(c harness.Check) bool {
 		return c.Verdict == harness.Valid && c.Guarantee.Includes(harness.Durable) || c.Weaker[harness.Durable] == harness.Valid
 	}
-	return r, correctness.IsConclusive(in.Results) && slices.ContainsFunc(in.Results.Checks, isDurable)
+	return r, in.Results.IsConclusive() && slices.ContainsFunc(in.Results.Checks, isDurable)
 }
 
 // CountText formats a count that may be a lower bound.

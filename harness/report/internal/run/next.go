@@ -8,12 +8,12 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 // step is a suggestion what to do next, possibly with a command to paste.
@@ -89,7 +89,7 @@ func nextSteps(in figure.Input) []step {
 	if len(steps) == 0 && len(r.Unsimulated) > 0 {
 		return []step{realStep(in.Info)}
 	}
-	if len(steps) == 0 && slices.ContainsFunc(r.Coverage, isUnmetAfterLoad) {
+	if len(steps) == 0 && unmetWith(rules.AfterLoad, r) != nil {
 		return heldSteps(in) // a longer load would not help
 	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
@@ -99,39 +99,31 @@ func nextSteps(in figure.Input) []step {
 	return append(steps, heldSteps(in)...)
 }
 
+// unmetWith returns the first rule with a kind of advice whose condition a run did not meet, or nil.
+func unmetWith(advice rules.Advice, r harness.Results) *rules.Rule {
+	for _, c := range r.Coverage {
+		if rule := rules.ByStoredName(c.Rule); !c.Met && rule.Condition.Advice == advice {
+			return rule
+		}
+	}
+	return nil
+}
+
 // hasOwnRemedy reports whether the reason of an unknown verdict says what to do.
 func hasOwnRemedy(r harness.Results) bool {
-	first := slices.IndexFunc(r.Coverage, func(c harness.CoverageRule) bool { return !c.Met })
-	if !figure.IsApplication(r) || !r.Vacuous || first < 0 {
+	first, found := r.UnmetRule()
+	if !figure.IsApplication(r) || !r.Vacuous || !found {
 		return false
 	}
-	rule := r.Coverage[first]
-	isAdvised := func(advice remedy.Text) bool { return strings.Contains(rule.Detail, advice.String()) }
-	return rule.Rule == rulename.SurvivalTested || slices.ContainsFunc(r.AdviceParts, isAdvised)
-}
-
-// isUnmetAfterLoad reports whether a rule says that the cluster did not recover, or that a step after the load was incomplete.
-func isUnmetAfterLoad(c harness.CoverageRule) bool {
-	return !c.Met && (c.Rule == rulename.Recovered || c.Rule == rulename.EveryKey || c.Rule == rulename.EveryStep)
-}
-
-// ruleRemedies has the advice for the coverage rules that explain an unknown verdict by themselves.
-var ruleRemedies = map[string]step{
-	harness.EnoughDiskSpace: stepf("use a lower %s or a shorter %s so that the nodes write less to disk",
-		remedy.Set("rate"), remedy.Set("time-limit")),
-	harness.StateOnDisk:         stepf("make sure that the server's files are in its own data directory, because disk faults act only there"),
-	harness.ClientsOnAllMembers: stepf(`replace the roles with "compose: FILE", or make those roles one role with several nodes`),
-	harness.ReadsSawWrites:      stepf("check the read template, its path after ->, and empty_if; if they are right, the server loses every write"),
-	harness.StateSettled:        stepf("use a lower %s, or allow more time with %s", remedy.Set("rate"), remedy.Set("failover")),
+	isAdvised := func(advice remedy.Text) bool { return strings.Contains(first.Detail, advice.String()) }
+	return rules.ByStoredName(first.Rule).Condition.Advice == rules.InDetail || slices.ContainsFunc(r.AdviceParts, isAdvised)
 }
 
 // unknownSteps returns suggestions that follow from why the verdict is unknown.
 func unknownSteps(in figure.Input) []step {
 	r := in.Results
-	for _, c := range r.Coverage {
-		if advice, found := ruleRemedies[c.Rule]; found && !c.Met {
-			return []step{advice}
-		}
+	if rule := unmetWith(rules.OwnRemedy, r); rule != nil {
+		return []step{stepf("%s", rule.Remedy)}
 	}
 
 	var steps []step

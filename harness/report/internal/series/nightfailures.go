@@ -10,9 +10,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/faultname"
 	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/runcount"
 )
 
 // newsCard is what has changed in a target. Its first failure is the worst.
@@ -96,7 +96,7 @@ func (p *nightPage) addFailures() {
 func acceptancesOf(n nights.Night) (more, narrower []acceptance) {
 	hasOneTarget := !slices.ContainsFunc(n.Plan, func(c nights.Cell) bool { return c.Target != n.Plan[0].Target })
 	for _, f := range slices.Concat(n.New, n.Known, n.Inconclusive) {
-		if f.Identity == "" || runcount.Cause(f.Cause).IsWeak() {
+		if f.Identity == "" || cause.Cause(f.Cause).IsWeak() {
 			continue
 		}
 		var bug harness.BugReference
@@ -126,7 +126,7 @@ func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 		Bisect: layout.Clean(f.Bisect, 2*layout.MaxCommandLength), // it contains the recorded command
 		isNews: f.IsNews(), hasChanged: f.Regression || f.MoreFrequent > 0 || f.New && f.Before > 0, isCompanion: f.With != "",
 	}
-	isWeak := runcount.Cause(f.Cause).IsWeak()
+	isWeak := cause.Cause(f.Cause).IsWeak()
 	isUsual := !r.isNews && f.Accepted == ""
 	r.isKnown = isUsual && !isWeak
 	if isUsual && isWeak {

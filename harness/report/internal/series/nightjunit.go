@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/cause"
 	"github.com/capsize-dev/capsize/internal/exitcode"
 	"github.com/capsize-dev/capsize/internal/runcount"
 )
@@ -48,7 +49,7 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 		}
 	}
 	for i, r := range slices.Concat(n.Reasons, n.Excused) {
-		example := runcount.Run{Seed: r.Seed, Cause: runcount.Cause(r.Cause), What: r.What}
+		example := runcount.Run{Seed: r.Seed, Cause: cause.Cause(r.Cause), What: r.What}
 		suite.AddReason(i, runcount.Reason{Example: example, Runs: r.Runs, Tolerated: r.Tolerated})
 	}
 	for _, f := range n.Inconclusive {

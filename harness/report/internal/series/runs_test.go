@@ -15,7 +15,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/rulename"
 )
 
 func TestRuns(t *testing.T) {
@@ -24,7 +23,7 @@ func TestRuns(t *testing.T) {
 		run.Results.Ops.Total = 10
 		if exit == exitcode.Unknown {
 			run.Results.Vacuous = true
-			run.Results.Coverage = []harness.CoverageRule{{Rule: rulename.SomeFault}}
+			run.Results.Coverage = []harness.CoverageRule{{Rule: "a fault took effect"}}
 		}
 		if anomaly != "" {
 			run.Results.Findings = []harness.Finding{{Name: anomaly}}
@@ -93,7 +92,7 @@ func TestManyRunsNameAnUnsimulatedEvent(t *testing.T) {
 
 func TestJUnitOfManyRunsHasEachReason(t *testing.T) {
 	in := reporttest.Violation(400)
-	weak := harness.Results{Vacuous: true, Coverage: []harness.CoverageRule{{Rule: rulename.SomeFault}}}
+	weak := harness.Results{Vacuous: true, Coverage: []harness.CoverageRule{{Rule: "a fault took effect"}}}
 	runs := Runs{Virtual: true}
 	for seed := range uint64(3) {
 		runs.Add(Run{Seed: seed, Exit: exitcode.Violation, Results: in.Results})
