@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/cmdline"
 	"github.com/capsize-dev/capsize/internal/remedy"
@@ -120,6 +121,8 @@ type Results struct {
 	Spread *FailureSpread `json:"spread,omitempty"`
 	// Invariants are those of [RunInfo]: the checks of a plan.
 	Invariants []InvariantResult `json:"invariants,omitempty"`
+	// Rules says which rules decided the verdict. The conditions that the run met are only in Coverage. Earlier releases did not store it.
+	Rules []record.RuleResult `json:"rules,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }

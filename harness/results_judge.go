@@ -7,7 +7,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/judge"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
@@ -85,6 +87,7 @@ func (res *Results) setVerdict(j judge.Judgement) {
 	res.Missed = j.State.Missed
 
 	res.Coverage = append([]CoverageRule{}, j.Account.Coverage...)
+	res.Rules = j.Account.Deciding(j.Decision.Verdict)
 	res.Notes = slices.Concat(j.Facts.History.Notes, j.Account.Notes)
 	res.AdviceParts = j.Account.Advice
 	res.Unsimulated = j.State.Outcome.Unsimulated
@@ -124,6 +127,11 @@ func (res *Results) PartOf(whole Results) Results {
 	part := *res
 	if part.Vacuous && !whole.Vacuous {
 		part.Coverage = whole.Coverage
+		isCondition := func(r record.RuleResult) bool {
+			rule := rules.ByID(r.ID)
+			return rule != nil && rule.Condition != nil
+		}
+		part.Rules = slices.DeleteFunc(slices.Clone(part.Rules), isCondition)
 		part.setDecision(judge.Decide(part.withoutDoubts()))
 	}
 	return part

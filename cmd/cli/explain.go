@@ -43,8 +43,11 @@ func (a *app) explainCommand() *cobra.Command {
 separately. It accepts the same input as capsize check. For each violation,
 explain names and defines the anomaly, and shows a counterexample: a few
 operations that prove the violation. The output includes the faults that were
-active during those operations and the nodes that served them. Finally, explain
+active during those operations and the nodes that served them. explain also
 lists the weaker guarantees that the history still satisfies.
+
+Whatever the verdict is, explain ends with the rules that decided it. Each rule
+is shown with the values that were measured, and with what you can do.
 
 If several violations are of the same kind, explain shows the clearest example.
 Use --key to see the violations on a particular key.

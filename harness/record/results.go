@@ -138,3 +138,9 @@ type NodeUpgrade struct {
 
 // RuleID names a rule of the verdict, such as "enough-operations". docs/verdict-reference.md lists them.
 type RuleID string
+
+// RuleResult is something that a rule of the verdict has found, hidden, excused or missed in a run.
+type RuleResult struct {
+	ID     RuleID `json:"id"`
+	Detail string `json:"detail"` // a clause with the measured values
+}

@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/remedy"
@@ -69,4 +70,25 @@ func (a *Account) addCondition(e rules.Entry) {
 	if c := e.Rule.Condition; c.Stored != "" {
 		a.Coverage = append(a.Coverage, record.CoverageRule{Rule: e.Subject + c.Stored, Met: e.Kind == rules.Met, Detail: e.Text})
 	}
+}
+
+// Deciding returns what led to a verdict: the unmet conditions, and then what was found, hidden or excused. Conditions have no bearing on a
+// violation, or on a run that failed.
+func (a Account) Deciding(verdict consistency.Validity) []record.RuleResult {
+	var unmet, others []record.RuleResult
+	hasUnmet := func(id record.RuleID) bool {
+		return slices.ContainsFunc(unmet, func(r record.RuleResult) bool { return r.ID == id })
+	}
+	for _, f := range a.Fired {
+		result := record.RuleResult{ID: f.Rule.ID, Detail: f.Text}
+		switch {
+		case f.Kind == rules.Acted:
+			others = append(others, result)
+		case f.Kind == rules.Unmet && verdict != consistency.Invalid && verdict != consistency.Error:
+			unmet = append(unmet, result)
+		}
+	}
+	// The doubt of a rule already says what it has hidden or withdrawn.
+	others = slices.DeleteFunc(others, func(r record.RuleResult) bool { return rules.ByID(r.ID).Stage != rules.Detect && hasUnmet(r.ID) })
+	return slices.Concat(unmet, others)
 }

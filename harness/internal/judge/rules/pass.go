@@ -158,7 +158,7 @@ func (p *Pass) Discount(isDiscounted func(record.Event) bool) {
 	for i, e := range p.Events {
 		if isDiscounted(e) {
 			p.report.SetAside = append(p.report.SetAside, i)
-			described = append(described, fmt.Sprintf("%s on %s at %s", e.Kind, e.Node, prose.At(e.At)))
+			described = append(described, fmt.Sprintf("%q on %s at %s", e.Kind, e.Node, prose.At(e.At)))
 		}
 	}
 	if len(described) > 0 {

@@ -12,7 +12,7 @@ import (
 
 // Explain writes the violations for the terminal. For each it shows what its name means, a drawing of the operations
 // that prove it, why no order of them is legal, the active faults, the nodes that answered, and the weaker guarantees
-// that still held. means returns the meaning of a name, or "". The width of lines is limited as in [Text].
+// that still held. It ends with the rules that decided the verdict. means returns the meaning of a name, or "". The width of lines is limited as in [Text].
 func Explain(w io.Writer, in figure.Input, means func(name string) string, options layout.TextOptions) error {
 	p := newPrinter(options)
 	in = withoutSoleLeaders(in)
@@ -48,6 +48,7 @@ func Explain(w io.Writer, in figure.Input, means func(name string) string, optio
 	for _, note := range r.Notes {
 		p.Labelled("note", noteText(note))
 	}
+	p.rules(r)
 	p.Exit(o)
 	_, err := w.Write(p.Out.Bytes())
 	return err
