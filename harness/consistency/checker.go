@@ -172,7 +172,7 @@ type CheckOptions struct {
 }
 
 // IsNeeded reports whether the verdict may depend on a weaker guarantee of a history that lacks the checker's own. A checker should spend
-// little time on the others. Outside of [Judge], every guarantee is needed, except that [ExactlyOnce] must always be named.
+// little time on the others. Outside of harness.Judge, every guarantee is needed, except that [ExactlyOnce] must always be named.
 func IsNeeded(ctx context.Context, weaker, own Guarantee) bool {
 	needed, isKnown := ctx.Value(checking.NeededKey{}).([]Guarantee)
 	if weaker == ExactlyOnce { // a promise such as ordered-log, which includes it, says nothing about the target's queues

@@ -6,7 +6,7 @@ import (
 )
 
 // Ledger is a checker's record of the responses that it used. A response is an operation that succeeded, or whose condition failed.
-// [Judge] does not call a history valid if the ledger lacks a response, so a checker that skips what it does not understand cannot
+// harness.Judge does not call a history valid if the ledger lacks a response, so a checker that skips what it does not understand cannot
 // pass it by accident.
 //
 // The methods take the position of an operation in [history.History].Pairs. They ignore operations without a response, and are not

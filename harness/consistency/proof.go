@@ -24,7 +24,7 @@ type Focus struct {
 	Did map[int]string `json:"did,omitempty"`
 }
 
-// MaxProofs is how many proofs a [Finding] keeps.
+// MaxProofs is how many proofs a [record.Finding] keeps.
 const MaxProofs = 100
 
 // WorthProving tells a checker whether to make a proof for the nth wrong operation that it finds: for each at first, and

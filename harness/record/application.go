@@ -14,7 +14,7 @@ import (
 // Application marks a target whose clients reach a service with dependencies, rather than a datastore. Its requests keep arriving while
 // earlier ones hang, its recovery from each fault is checked under that load, and its results have a [FailureSpread].
 type Application struct {
-	// Requests are sent beside the workload's calls, by a [RequestClient].
+	// Requests are sent beside the workload's calls, by a harness.RequestClient.
 	Requests []Request `json:"requests,omitempty"`
 	// Dependencies names the roles that other roles use. The remaining roles serve clients or do background work.
 	Dependencies []string `json:"dependencies,omitempty"`
@@ -26,7 +26,7 @@ type Request struct {
 	Writes bool   `json:"writes,omitempty"` // it may change data
 }
 
-// InvariantFailure shows that an [Invariant] did not hold. It has either the rows of a query or the exit code of a command.
+// InvariantFailure shows that a harness.Invariant did not hold. It has either the rows of a query or the exit code of a command.
 type InvariantFailure struct {
 	Node string `json:"node"`
 
@@ -39,7 +39,7 @@ type InvariantFailure struct {
 	OutputLines int    `json:"output_lines,omitempty"` // in all; the harness counts them
 }
 
-// InvariantResult is what the evaluation of an [Invariant] showed.
+// InvariantResult is what the evaluation of a harness.Invariant showed.
 type InvariantResult struct {
 	Name    string               `json:"name"`
 	Text    string               `json:"text"`

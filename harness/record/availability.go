@@ -9,7 +9,7 @@ import (
 // Answer is what a client had at some time.
 type Answer uint8
 
-// The answers of [Results.ClientTime].
+// The answers of harness.Results.ClientTime.
 const (
 	NoAnswer Answer = iota
 	RightAnswer
@@ -64,7 +64,7 @@ type FaultResult struct {
 	State          string      `json:"state"`
 	Nodes          []string    `json:"nodes"`
 	Sides          [][]string  `json:"sides,omitempty"`
-	OneWay         [][2]string `json:"one_way,omitempty"` // see [Injection]
+	OneWay         [][2]string `json:"one_way,omitempty"` // see harness.Injection
 	StartMS        float64     `json:"start_ms"`          // when it was in place
 	EndMS          *float64    `json:"end_ms"`            // when its heal began; nil if it was never healed
 	TookEffect     bool        `json:"took_effect"`
@@ -77,7 +77,7 @@ type FaultResult struct {
 	Sites map[string]int `json:"sites,omitempty"`
 	// Event is the event inside a node at which the fault came, if it has waited for one that occurred.
 	Event string `json:"event,omitempty"`
-	// SurvivingReplicas has the replicas that were in sync and stayed up during a power loss. With any, no [Exclusion] covers the fault.
+	// SurvivingReplicas has the replicas that were in sync and stayed up during a power loss. With any, no [consistency.Exclusion] covers the fault.
 	SurvivingReplicas []string `json:"surviving_replicas,omitempty"`
 	// Served is about the time from StartMS to EndMS. It is what reports show.
 	Served Served `json:"served,omitzero"`
@@ -125,7 +125,7 @@ type LongOutage struct {
 	FailoverMS float64 `json:"failover_ms"` // [RunInfo].ExpectedFailover
 }
 
-// RecoveryTest is the evidence for [Recovers]. Before the final reads, the load resumes until every node serves its clients as it did
+// RecoveryTest is the evidence for [consistency.Recovers]. Before the final reads, the load resumes until every node serves its clients as it did
 // before, or until a deadline. Those operations are marked in the history; earlier releases left them out.
 type RecoveryTest struct {
 	End      time.Duration `json:"end_ns"` // relative to [RunInfo].Origin

@@ -101,7 +101,7 @@ type Role struct {
 	Nodes []string `json:"nodes"`
 	// ServesClients is true if the workload's clients connect to these nodes. Dial is never called on other nodes.
 	ServesClients bool `json:"serves_clients"`
-	// HasLeader is true if the cluster's [Leaders] reports the leaders of this role.
+	// HasLeader is true if the cluster's harness.Leaders reports the leaders of this role.
 	HasLeader bool `json:"has_leader,omitempty"`
 }
 

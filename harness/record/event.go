@@ -7,14 +7,14 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See [Env].Event.
+// Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See harness.Env.Event.
 type Event struct {
 	At   time.Duration `json:"at_ns"` // since the start of the load; negative if earlier. Env.Event sets it
 	Kind EventKind     `json:"kind"`
 	Node string        `json:"node,omitempty"`
 	Term uint64        `json:"term,omitempty"`   // of NodeLeads: the term of the leader, where it is known
 	Text string        `json:"text,omitempty"`   // how the process ended: "exit status 2"; of Noticed, what happened
-	Log  string        `json:"log,omitempty"`    // what the node wrote about it: see [Excerpt]
+	Log  string        `json:"log,omitempty"`    // what the node wrote about it: see harness.Excerpt
 	For  time.Duration `json:"for_ns,omitempty"` // of Stalled, NodeLags and ReplicasRepaired: how long
 	// Index is of NodeApplied and NodeRemoved: an entry of the replicated log. Hash is of all that the node has applied up to there.
 	Index uint64 `json:"index,omitempty"`
@@ -78,7 +78,7 @@ const (
 	StateOutsideDisk EventKind = "state-outside-disk"
 	// MembersUnused means that other nodes run the server under test too, but that the plan gives them no clients. Text names them.
 	MembersUnused EventKind = "members-unused"
-	// NodeLags means that the node was still behind when a [Recoverer] gave up. Text says how far, and For is how long its position in
+	// NodeLags means that the node was still behind when a harness.Recoverer gave up. Text says how far, and For is how long its position in
 	// the log had been seen not to change.
 	// Log is set only if the node has stopped replicating and will not try again. It is the node's error.
 	NodeLags EventKind = "lags"

@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 )
 
-// BugReference names the [KnownBug] whose signature a finding matches.
+// BugReference names the harness.KnownBug whose signature a finding matches.
 type BugReference struct {
 	Title string `json:"title"`
 	Page  string `json:"page"`
@@ -79,7 +79,7 @@ func (f Finding) WithExample(p consistency.Proof, h history.History, events []Ev
 	return f
 }
 
-// Finding is an [Anomaly] in results.json: something that went wrong, how often, and whether it was allowed.
+// Finding is a [consistency.Anomaly] in results.json: something that went wrong, how often, and whether it was allowed.
 type Finding struct {
 	Name      string                  `json:"name"`
 	Guarantee consistency.Guarantee   `json:"guarantee"` // the weakest guarantee that it breaks
@@ -116,7 +116,7 @@ type Finding struct {
 	FormerCrash string `json:"former_crash,omitempty"`
 	// StayedDown is true if a node did not run again after this crash.
 	StayedDown bool `json:"stayed_down,omitempty"`
-	// KnownBug is set by [Results.RecognizeBugs].
+	// KnownBug is set by harness.Results.RecognizeBugs.
 	KnownBug BugReference `json:"known_bug,omitzero"`
 }
 
@@ -137,7 +137,7 @@ type OpResult struct {
 	Error    string       `json:"error,omitempty"`
 	// Access is what the operation does with the data. It is zero in the results of earlier releases.
 	Access history.Access `json:"access,omitempty"`
-	// Routed is true if Node is only where the client ran: see [About].Routed.
+	// Routed is true if Node is only where the client ran: see harness.About.Routed.
 	Routed bool `json:"routed,omitempty"`
 }
 

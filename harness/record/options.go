@@ -137,7 +137,7 @@ func (o Options) Overrides(own []Override) []Override {
 // optionKey removes the differences in spelling that PostgreSQL and MariaDB ignore.
 func optionKey(name string) string { return strings.ReplaceAll(strings.ToLower(name), "-", "_") }
 
-// Tuning has a value for each [Setting] that is not as usual, by name.
+// Tuning has a value for each harness.Setting that is not as usual, by name.
 type Tuning map[string]string
 
 // ParseTuning reads what [Tuning.String] returns: disks=5ms,links=20ms or none.
@@ -158,6 +158,7 @@ func ParseTuning(text string) (Tuning, error) {
 
 const noTuning = "none"
 
+// String returns the tuning as [ParseTuning] reads it.
 func (t Tuning) String() string {
 	if len(t) == 0 {
 		return noTuning

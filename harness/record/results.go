@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/remedy"
 )
 
-// Accounting says what the verdict made of each operation. Its counts add up to the total of [Results].Ops. It is zero in the results
+// Accounting says what the verdict made of each operation. Its counts add up to the total of harness.Results.Ops. It is zero in the results
 // of earlier releases.
 type Accounting struct {
 	Checked       int `json:"checked"`       // responses that the checker used
@@ -73,7 +73,7 @@ type Check struct {
 	Ops        int                                            `json:"ops"`
 	Keys       int                                            `json:"keys"`
 	Undecided  []string                                       `json:"undecided,omitempty"`
-	TooWeak    bool                                           `json:"too_weak,omitempty"` // see [Verdict]
+	TooWeak    bool                                           `json:"too_weak,omitempty"` // see [consistency.Verdict]
 	DurationMS float64                                        `json:"duration_ms"`
 	Stats      map[string]any                                 `json:"stats,omitempty"`
 }
@@ -106,7 +106,7 @@ type ErrorKind string
 // The kinds of errors.
 const (
 	ErrorDiskFull ErrorKind = "disk-full" // the disk that holds the run directory is full
-	ErrorRefused  ErrorKind = "refused"   // the error wraps [ErrRefused]
+	ErrorRefused  ErrorKind = "refused"   // the error wraps harness.ErrRefused
 	ErrorWithLog  ErrorKind = "with-log"  // the error quotes a node's log, which shows the cause
 )
 

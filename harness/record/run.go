@@ -32,7 +32,7 @@ type JournalReplay struct {
 }
 
 // RunSchema is the version of the format of run.json. A field that changes its meaning needs a new version, and a
-// translation in check_earlier.go.
+// translation in harness/results_earlier.go.
 const RunSchema = "capsize.run/1"
 
 // RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.
@@ -79,10 +79,10 @@ type RunInfo struct {
 	// ExtendedUntil is set if a simulated load continued after the heal, because too few operations had succeeded, or if any load
 	// continued until an application had recovered. It is relative to Origin. The metrics leave out the time after LoadEnd.
 	ExtendedUntil time.Duration `json:"extended_until_ns,omitempty"`
-	// FailoverTime is the result of [Test].MeasureFailover: the longest time for which the partition of one node stopped the writes of the
-	// others. It is [MaxFailoverTime] if they did not resume, and 0 if nothing was measured.
+	// FailoverTime is the result of harness.Test.MeasureFailover: the longest time for which the partition of one node stopped the writes of the
+	// others. It is harness.MaxFailoverTime if they did not resume, and 0 if nothing was measured.
 	FailoverTime time.Duration `json:"failover_time_ns,omitempty"`
-	// ExpectedFailover is the target's [About].Failover, but at least 5 s. Earlier releases did not record it.
+	// ExpectedFailover is the target's harness.About.Failover, but at least 5 s. Earlier releases did not record it.
 	ExpectedFailover time.Duration `json:"expected_failover_ns,omitempty"`
 	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.
 	LeftOut Omissions `json:"left_out,omitempty"`
@@ -90,7 +90,7 @@ type RunInfo struct {
 	FinalRepeats int `json:"final_repeats,omitempty"`
 	// CaughtUp is when the cluster first reported after the load that every replica had caught up. It is 0 if it never did, or cannot tell.
 	CaughtUp time.Duration `json:"caught_up_ns,omitempty"`
-	// FinalAdaptive is true if the final reads chose their calls from the responses: see [Observer].
+	// FinalAdaptive is true if the final reads chose their calls from the responses: see harness.Observer.
 	FinalAdaptive bool `json:"final_adaptive,omitempty"`
 	// FinalCutShort is true if the deadline of the final reads passed before all of them had been made.
 	FinalCutShort bool `json:"final_cut_short,omitempty"`
@@ -116,36 +116,36 @@ type RunInfo struct {
 	CanSimulate bool `json:"can_simulate,omitempty"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
-	// ManualRecovery is that of the target's [About].
+	// ManualRecovery is that of the target's harness.About.
 	ManualRecovery string `json:"manual_recovery,omitempty"`
-	// Routed is that of the target's [About], unless the cluster has only one node. Earlier releases did not record it.
+	// Routed is that of the target's harness.About, unless the cluster has only one node. Earlier releases did not record it.
 	Routed bool `json:"routed,omitempty"`
-	// Retention is [Test].Retention.
+	// Retention is harness.Test.Retention.
 	Retention bool `json:"retention,omitempty"`
-	// Upgrades is that of the target's [About]. The events say when each node was upgraded.
+	// Upgrades is that of the target's harness.About. The events say when each node was upgraded.
 	Upgrades []Upgrade `json:"upgrades,omitempty"`
-	// StoppedAtViolation is true if [Test].FailFast ended the load early.
+	// StoppedAtViolation is true if harness.Test.FailFast ended the load early.
 	StoppedAtViolation bool `json:"stopped_at_violation,omitempty"`
-	// GoTest is [Test].GoTest. Earlier releases recorded it only in a simulated run.
+	// GoTest is harness.Test.GoTest. Earlier releases recorded it only in a simulated run.
 	GoTest string `json:"go_test,omitempty"`
-	// Regions is [Test].Regions.
+	// Regions is harness.Test.Regions.
 	Regions Regions `json:"regions,omitzero"`
 	// RegionBytes is the traffic between the regions since the start of the load. RegionBytesDelayed is the part that was delayed.
 	RegionBytes        int64 `json:"region_bytes,omitempty"`
 	RegionBytesDelayed int64 `json:"region_bytes_delayed,omitempty"`
-	// Overrides is that of the target's [About].
+	// Overrides is that of the target's harness.About.
 	Overrides []Override `json:"overrides,omitempty"`
-	// Checkout is [Test].Checkout.
+	// Checkout is harness.Test.Checkout.
 	Checkout Checkout `json:"checkout,omitzero"`
-	// Accesses is [AccessesOf] the workload's checker. Earlier releases did not record it.
+	// Accesses is [consistency.AccessesOf] the workload's checker. Earlier releases did not record it.
 	Accesses history.Accesses `json:"accesses,omitempty"`
-	// Application is that of the target's [About].
+	// Application is that of the target's harness.About.
 	Application *Application `json:"application,omitempty"`
 	// LongestRead is how many elements a read of an Application's set or list was seen to return before the load.
 	LongestRead int `json:"longest_read,omitempty"`
 	// UnderLoad is set for an Application whose load has begun.
 	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
-	// Invariants has an entry for each invariant of the target's [About].
+	// Invariants has an entry for each invariant of the target's harness.About.
 	Invariants []InvariantResult `json:"invariants,omitempty"`
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/pin"
 )
 
-// Servers holds the executables that a [Builder] has built, by the name of the role that runs each. The server of a target without
+// Servers holds the executables that a harness.Builder has built, by the name of the role that runs each. The server of a target without
 // roles has the key "". The new version of an upgrade has the key that [UpgradedServer] returns, and a user's client
 // the key that [BuiltClient] returns.
 type Servers map[string]Executable
@@ -31,7 +31,7 @@ func (s Servers) WithUpgrade(next Servers) Servers {
 	return both
 }
 
-// Executable is a server that a [Builder] has built, or for the virtual runtime has found.
+// Executable is a server that a harness.Builder has built, or for the virtual runtime has found.
 type Executable struct {
 	Path      string
 	SHA256    string // of the file, in hexadecimal

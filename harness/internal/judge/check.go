@@ -34,7 +34,8 @@ func runChecks(ctx context.Context, rec facts.Record, checker consistency.Checke
 	if facts.MustConverge(rec.Info, checker) && !facts.OnlyConverges(checker) {
 		result.addConvergence(ctx, rec, checker, budget)
 	}
-	if causal := consistency.Causality(checker); causal != nil && slices.Contains(slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees), consistency.Causal) {
+	stated := slices.Concat(rec.Info.Promises, rec.Info.Require.Guarantees)
+	if causal := consistency.Causality(checker); causal != nil && slices.Contains(stated, consistency.Causal) {
 		check, verdict := RunChecker(ctx, causal, rec.History, budget)
 		result.add(check, verdict.Anomalies, rec.History.Strikes)
 	}
@@ -114,7 +115,7 @@ func narrowedTo(c record.Check, info record.RunInfo) record.Check {
 	return c
 }
 
-// RunChecker makes one check within its budget, which the checker finds in its [CheckOptions]. A checker that fails, panics
+// RunChecker makes one check within its budget, which the checker finds in its [consistency.CheckOptions]. A checker that fails, panics
 // or ignores its time limit makes the verdict unknown.
 func RunChecker(ctx context.Context, checker consistency.Checker, h history.History, budget consistency.Budget) (record.Check, consistency.Verdict) {
 	if checker == nil {

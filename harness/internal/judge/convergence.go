@@ -24,7 +24,7 @@ func (c *checked) addConvergence(ctx context.Context, rec facts.Record, checker 
 	c.add(check, verdict.Anomalies, rec.History.Strikes)
 }
 
-// checkConvergence checks [Converges]. A run that was cut short, or on a machine that stood still, may not have given the nodes the
+// checkConvergence checks [consistency.Converges]. A run that was cut short, or on a machine that stood still, may not have given the nodes the
 // time to agree.
 func checkConvergence(ctx context.Context, rec facts.Record, checker consistency.Checker, budget consistency.Budget) (record.Check, consistency.Verdict) {
 	c := consistency.Convergence(checker)
@@ -35,7 +35,8 @@ func checkConvergence(ctx context.Context, rec facts.Record, checker consistency
 		single, offers := c.(interface{ OnOneNode() consistency.Checker })
 		isEnough := rec.Info.Application != nil || facts.IsOneDurableNode(rec.Info)
 		if !offers || !isEnough {
-			return record.Check{Name: c.Name(), Guarantee: consistency.Converges, Reason: "convergence cannot be checked, because only one node serves clients"}, consistency.Verdict{}
+			return record.Check{Name: c.Name(), Guarantee: consistency.Converges,
+				Reason: "convergence cannot be checked, because only one node serves clients"}, consistency.Verdict{}
 		}
 		c = single.OnOneNode()
 	}

@@ -92,7 +92,8 @@ type Preview struct {
 
 // JudgePrefix applies the rules about anomalies to a run that is still in progress. A violation in a prefix of a history is one in the
 // whole, since a pending operation may still return. The rules see all of the prefix, but the checker gets only what narrow returns.
-func JudgePrefix(ctx context.Context, rec facts.Record, checker consistency.Checker, budget consistency.Budget, narrow func(history.History) history.History) Preview {
+func JudgePrefix(ctx context.Context, rec facts.Record, checker consistency.Checker, budget consistency.Budget,
+	narrow func(history.History) history.History) Preview {
 	j := &session{ctx: ctx, checker: checker, budget: budget, narrow: narrow}
 	rec.InProgress = true
 	s := j.screen(rec)

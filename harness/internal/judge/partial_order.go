@@ -27,7 +27,8 @@ const maxRelaxations = 3
 
 // checkRecordedOrder is [RunChecker] for a history whose order may be partly assumed: see [history.Order]. It reports
 // no violation that depends on the assumption, and no guarantee that needs an order that was not recorded.
-func checkRecordedOrder(ctx context.Context, checker consistency.Checker, h history.History, budget consistency.Budget, required []consistency.Guarantee) (record.Check, consistency.Verdict) {
+func checkRecordedOrder(ctx context.Context, checker consistency.Checker, h history.History, budget consistency.Budget,
+	required []consistency.Guarantee) (record.Check, consistency.Verdict) {
 	if h.Order == history.RealTime {
 		return RunChecker(ctx, checker, h, budget)
 	}
@@ -312,7 +313,7 @@ func (c *partialCheck) describeViolation(check *record.Check) {
 	for _, g := range consistency.Guarantees() {
 		switch {
 		case g == check.Guarantee || g == consistency.Converges || !check.Guarantee.Includes(g):
-		case g == consistency.ExactlyOnce && !slices.Contains(c.required, g): // see [IsNeeded]
+		case g == consistency.ExactlyOnce && !slices.Contains(c.required, g): // see [consistency.IsNeeded]
 		case c.breaks(g):
 			check.Weaker[g] = consistency.Invalid
 		case c.holds(g):

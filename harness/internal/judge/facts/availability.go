@@ -13,11 +13,11 @@ import (
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-// This file measures the time of the clients, for [Needs].Available, the recovery time and the JSON keys about time without a response.
-// Reports say who was served with the figures of check_served.go, which a blocked client does not distort.
+// This file measures the time of the clients, for [record.Needs].Available, the recovery time and the JSON keys about time without a response.
+// Reports say who was served with the figures of served.go, which a blocked client does not distort.
 
 const (
-	// Patience is how long a client may wait for an answer, plus [Regions.Allowance]. A longer wait is time without an answer.
+	// Patience is how long a client may wait for an answer, plus [record.Regions.Allowance]. A longer wait is time without an answer.
 	Patience = availability.Patience
 	// The cluster has recovered when the share of time without an answer is, for a second, at most recoveredSlack above
 	// that before the first fault.

@@ -18,6 +18,7 @@ import (
 // Damage has the faults of a run that corrupted files.
 type Damage []history.Strike
 
+// DamageIn returns the strikes that damaged files.
 func DamageIn(strikes []history.Strike) Damage {
 	var d Damage
 	for _, s := range strikes {
@@ -38,6 +39,7 @@ func (d Damage) Nodes() []string {
 	return slices.Compact(names)
 }
 
+// Has reports whether a node was ever damaged.
 func (d Damage) Has(node string) bool {
 	return slices.ContainsFunc(d, func(s history.Strike) bool { return slices.Contains(s.Damaged, node) })
 }
@@ -78,7 +80,7 @@ type Mask struct {
 	disputed map[int]bool
 	// ForwardedUntil also removes the reads of all other nodes that began before this time.
 	ForwardedUntil time.Duration
-	// damagedDown is that of [RunInfo].
+	// damagedDown is that of [record.RunInfo].
 	damagedDown time.Duration
 }
 
@@ -199,7 +201,7 @@ func SilentReplicas(h history.History) []string {
 	return silent
 }
 
-// WithoutSilentReplicas makes the operations of damaged nodes that served no final read anonymous, so that a check of [Converges] does
+// WithoutSilentReplicas makes the operations of damaged nodes that served no final read anonymous, so that a check of [consistency.Converges] does
 // not wait for those nodes.
 func WithoutSilentReplicas(h history.History) history.History {
 	silent := SilentReplicas(h)

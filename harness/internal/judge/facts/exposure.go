@@ -61,6 +61,7 @@ type IdleFault struct {
 	Tried  bool   // it has a strike that the end of the load neither prevented nor cut short
 }
 
+// String returns the name with the reason.
 func (f IdleFault) String() string { return f.Name + " (" + f.Reason + ")" }
 
 // idleFaults returns the faults of the strikes that are not ignored, in the order of their first strikes.

@@ -14,6 +14,7 @@ import (
 // Question is a call as it was made on one node.
 type Question struct{ node, f, key, input string }
 
+// QuestionOf returns the call that an operation made.
 func QuestionOf(p *history.Pair) Question { return Question{p.Node, p.F, p.Key, fmt.Sprint(p.Input)} }
 
 // LastAnswers returns the history in which only the last answer of each node to a final read is final. The others came while the
@@ -40,6 +41,7 @@ func LastAnswers(h history.History) history.History {
 // FinalKey identifies what a final read is about. The input is part of it because a transaction has its keys there.
 type FinalKey struct{ Key, input string }
 
+// FinalKeyOf returns what a final read with a key and an input is about.
 func FinalKeyOf(key string, input any) FinalKey { return FinalKey{key, fmt.Sprint(input)} }
 
 // KeyReads is what the final reads of one key have shown.
@@ -58,6 +60,7 @@ type KeyReads struct {
 	Backlog     int // set by [UndrainedQueues]: how many acknowledged elements have not come out
 }
 
+// WasRead reports whether the final reads of the key have succeeded.
 func (k *KeyReads) WasRead() bool {
 	return k.complete || slices.Contains(slices.Collect(maps.Values(k.succeeded)), true)
 }

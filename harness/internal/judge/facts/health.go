@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/prose"
 )
 
-// Assessment is the state of an [Application] at the end of a period without a fault. An application can be neither healthy nor failed:
+// Assessment is the state of an [record.Application] at the end of a period without a fault. An application can be neither healthy nor failed:
 // it may be about to recover, or serve most requests but not nearly all.
 type Assessment struct {
 	Period   recovery.Period
@@ -26,13 +26,16 @@ type Assessment struct {
 	HasBacklog    bool // which does not keep it from being healthy
 }
 
+// StreamOutage is a kind of request that keeps failing on one node.
 type StreamOutage struct {
 	recovery.Stream
 	samples recovery.Samples
 }
 
+// IsHealthy reports whether every request is known to work, and no writes are missing.
 func (a Assessment) IsHealthy() bool { return len(a.unserved) == 0 && !a.lacksWork }
 
+// HasFailed reports whether some request is known not to work, or writes have certainly stalled.
 func (a Assessment) HasFailed() bool { return len(a.Outages) > 0 || a.StalledWrites > 0 }
 
 // Assess examines a period of a history.
@@ -134,6 +137,7 @@ func DescribeOutcome(f record.FailedOperation) string {
 // ReliefTimeout is how long a relieved application gets. Retries can build up more than a second of work each second.
 func ReliefTimeout(t record.RecoveryUnderLoad) time.Duration { return 2 * t.Timeout }
 
+// HowLate says when a period after a heal ended, as in "1 min after kill:db healed".
 func (p QuietPeriod) HowLate() string {
 	return fmt.Sprintf("%s after %s healed", prose.HowLong(p.Length()), p.After.Fault)
 }

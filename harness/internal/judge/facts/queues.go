@@ -8,7 +8,7 @@ import (
 )
 
 // UndrainedQueues returns the queues whose final dequeues stopped too early: they succeeded, but none found the queue empty, and
-// acknowledged elements have not come out. The loss of those elements would not show. Final reads that are an [Observer] decide by
+// acknowledged elements have not come out. The loss of those elements would not show. Final reads that are a harness.Observer decide by
 // themselves when to stop.
 func UndrainedQueues(rec Record) []*KeyReads {
 	if rec.Info.FinalAdaptive {

@@ -26,7 +26,7 @@ func StateOutOfReach(s history.Strike, rec Record) (record.Event, bool) {
 	return record.Event{}, false
 }
 
-// misses reports whether a fault that is about a node's files leaves those of a [StateOutsideDisk] event untested.
+// misses reports whether a fault that is about a node's files leaves those of a [record.StateOutsideDisk] event untested.
 //
 // For a shared volume, the power loss of only some nodes is a crash. That is all that can happen to them while the volume has power, but
 // it must not pass for a test of fsync. So it counts only in a run in which the volume has lost power too.

@@ -44,7 +44,7 @@ func LastHeal(h history.History) (at time.Duration, healed bool) {
 	return at, healed
 }
 
-// WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no
+// WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [record.Application], which belong to no
 // datatype, unless the run has no other operations.
 func (rec Record) WorkloadHistory() history.History {
 	h := rec.History
@@ -65,7 +65,7 @@ func (rec Record) MixesRequests() bool {
 	return len(rec.Info.Kinds) > len(a.Requests) || slices.ContainsFunc(rec.History.Pairs, isOfDatatype)
 }
 
-// WithoutRequests returns the record with its [Recorded.WorkloadHistory].
+// WithoutRequests returns the record with its harness.Recorded.WorkloadHistory.
 func (rec Record) WithoutRequests() Record {
 	rec.History = rec.WorkloadHistory()
 	return rec

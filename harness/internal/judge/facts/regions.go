@@ -20,7 +20,7 @@ func RegionMembers(r record.Regions, nodes []string) [][]string {
 	return members
 }
 
-// RegionResults returns [Results].Regions.
+// RegionResults returns harness.Results.Regions.
 func RegionResults(rec Record) []record.RegionResult {
 	if rec.Info.Regions.Nodes() == 0 || rec.Info.Regions.Nodes() != len(rec.Info.Nodes) {
 		return nil

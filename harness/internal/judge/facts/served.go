@@ -18,7 +18,7 @@ func writeOutageOf(all availability.Outages) *record.WriteOutage {
 	return &record.WriteOutage{LengthMS: millis.Of(max(all.Longest, all.AtEnd))}
 }
 
-// UsualFailover is the [RunInfo].ExpectedFailover of a target whose failover takes at most a few seconds.
+// UsualFailover is the [record.RunInfo].ExpectedFailover of a target whose failover takes at most a few seconds.
 const UsualFailover = 5 * time.Second
 
 func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time.Duration, info record.RunInfo) record.Served {

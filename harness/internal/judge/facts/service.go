@@ -20,6 +20,7 @@ func FirstFailing(shortfalls []Shortfall) (Shortfall, bool) {
 	return shortfalls[i], true
 }
 
+// FailureOf describes an operation that was not served.
 func FailureOf(p *history.Pair, timeout time.Duration) record.FailedOperation {
 	return record.FailedOperation{
 		F: p.F, Key: p.Key, End: max(p.Call, p.Return), Error: prose.OneLine(p.Error), TimedOut: latency.TimedOut(p, timeout), Malformed: p.Malformed,

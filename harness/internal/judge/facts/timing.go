@@ -13,6 +13,7 @@ import (
 // It is low, because where only the leader answers, the clients of the other nodes never have an answer.
 const HardlyServed = 0.1
 
+// DescribeOverload gives the result of [Stalls] as the reason for a doubt.
 func DescribeOverload(still string) string { return "the host was overloaded (" + still + ")" }
 
 // tooBusy says why it proves nothing that clients had no answer, or a late one, or returns "". What they were answered stays

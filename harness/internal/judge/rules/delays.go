@@ -16,7 +16,7 @@ import (
 // dirtyRead is the name of the anomaly of a read that returned a write which was later rolled back.
 const dirtyRead = "dirty read"
 
-// delayChecker is a [Checker] that can tell the effects of a delay from other anomalies.
+// delayChecker is a [consistency.Checker] that can tell the effects of a delay from other anomalies.
 type delayChecker interface {
 	consistency.LagChecker
 	// MayBeDelay reports whether writes that become visible late, and in any order, can cause the anomaly with a name.

@@ -101,7 +101,8 @@ func survivalFinding(rec facts.Record, need record.Survival, usual impact.Reques
 		Name: usual.Name + " depends on " + need.Service, Guarantee: need.Guarantee(), Check: impact.Check,
 		Count: cell.Sent - cell.Served, Of: cell.Sent, Impossible: -1,
 	}
-	f.Summary = fmt.Sprintf("%s of %s %s while %s %s", prose.Number(f.Count), prose.Counted(f.Of, usual.Name+" request"), verb, need.Service, stateDuring(strike))
+	f.Summary = fmt.Sprintf("%s of %s %s while %s %s",
+		prose.Number(f.Count), prose.Counted(f.Of, usual.Name+" request"), verb, need.Service, stateDuring(strike))
 	f.Explanation = fmt.Sprintf("Without faults, %s of %s succeeded, typically in %s.", prose.Number(usual.Served), prose.Number(usual.Sent), prose.HowLong(usual.Median))
 	f.SetExample(checking.OperationsOf(cell.Examples, rec.History), strikes)
 	f.AttachEvents(rec.Events)

@@ -104,7 +104,8 @@ func lapseUnderLoad(p *Pass, period facts.AssessedPeriod) (record.Finding, Lapse
 	wasRelieved := period.To == test.Relieved
 	lapse := Lapse{Doubt: doubtFromBaseline(p.Record, state, p.UnderLoad().Baseline)}
 	f := record.Finding{Count: max(state.StalledWrites, 1)}
-	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s", loadOf(p.Info), prose.At(period.From), prose.At(period.To), state.Extent())
+	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s",
+		loadOf(p.Info), prose.At(period.From), prose.At(period.To), state.Extent())
 
 	switch {
 	case wasRelieved && p.Info.LastLoadTime() < plannedEnd(test):
@@ -127,7 +128,8 @@ func lapseUnderLoad(p *Pass, period facts.AssessedPeriod) (record.Finding, Lapse
 		f.Summary = "the application stayed down: " + symptom
 	}
 	if wasRelieved && test.Resumed == 0 {
-		f.Explanation += fmt.Sprintf(" The application did not recover in another %s with one request at a time.", prose.HowLong(p.Info.LastLoadTime()-test.Relieved))
+		f.Explanation += fmt.Sprintf(" The application did not recover in another %s with one request at a time.",
+			prose.HowLong(p.Info.LastLoadTime()-test.Relieved))
 		lapse.IsFinal = true
 	}
 
