@@ -1,0 +1,9 @@
+package rules_test
+
+import (
+	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testtier"
+)
+
+func TestMain(m *testing.M) { testtier.Compute(m) }

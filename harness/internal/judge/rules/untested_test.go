@@ -1,0 +1,25 @@
+package rules_test
+
+var _ = register(
+	example{
+		rule: "outage-in-history", fired: "invalid", missed: "unknown",
+		says: "reads still failed 10",
+		build: func(fires bool) *run {
+			r := datastore()
+			r.skipRecoveryTest()
+			r.fail(since(faultEnd))
+			r.healAt(finalStart + opLatency - pick(fires, 10*sec, 10*sec-ms))
+			return r
+		},
+	},
+	example{
+		rule: "unread-without-retry", fired: "unknown", missed: "valid",
+		says: "this run did not retry its final reads",
+		build: func(fires bool) *run {
+			r := datastore()
+			r.skipRecoveryTest()
+			r.fail(final, on(r.Info.Nodes[:pick(fires, 3, 2)]...))
+			return r
+		},
+	},
+)
