@@ -30,9 +30,9 @@ var corruptValues = &Rule{
 	ID:        "corrupt-value",
 	Stage:     Detect,
 	OfHistory: true,
-	Doc: "A read succeeded with a result that the client could not parse, although the client had parsed a value of that key before. " +
-		"This counts if the server did so before any fault, or if the node's files had been damaged. Without damage, it is a violation " +
-		"whatever the target promises.",
+	Doc: "A read succeeded with a result that the client could not parse, although the client had parsed a value of that key before, " +
+		"other than an empty one, 0 or false. This counts if the server did so before any fault, or if the node's files had been " +
+		"damaged. Without damage, it is a violation whatever the target promises.",
 	Remedy: remedy.Textf("compare the response in history.jsonl with the values that were written to its key"),
 	Apply: func(p *Pass) {
 		if corrupt, parsed := corruptReads(p.Screened); len(corrupt) > 0 {

@@ -21,10 +21,11 @@ import (
 const EnoughOK = 5
 
 var enoughOperations = &Rule{
-	ID:        "enough-operations",
-	Stage:     Require,
-	Only:      runs,
-	Doc:       fmt.Sprintf("Each type of operation must succeed at least %d times.", EnoughOK),
+	ID:    "enough-operations",
+	Stage: Require,
+	Only:  runs,
+	Doc: fmt.Sprintf("Each type of operation must succeed at least %d times, in the load or in the final reads.",
+		EnoughOK),
 	Remedy:    remedy.Textf("look at the errors of the operation; if it is only slow, use a longer %s", remedy.Set("time-limit")),
 	Condition: &Condition{Stored: "every type of operation succeeded often enough", Cause: cause.FewOperations},
 	Apply: func(p *Pass) {
@@ -105,10 +106,12 @@ var membersUsed = &Rule{
 const enoughDelayed = 0.9
 
 var regionsDelayed = &Rule{
-	ID:        "regions-delayed",
-	Stage:     Require,
-	Only:      runs,
-	Doc:       fmt.Sprintf("If the nodes are in regions, at least %s of the traffic between the regions must have been delayed.", prose.Percent(enoughDelayed)),
+	ID:    "regions-delayed",
+	Stage: Require,
+	Only:  runs,
+	Doc: fmt.Sprintf("If the nodes are in regions, traffic between the regions must have been measured, and at least %s of it must have been "+
+		"delayed.",
+		prose.Percent(enoughDelayed)),
 	Remedy:    remedy.Textf("run %s to see whether the host can delay traffic", cmdline.New("doctor")),
 	Condition: &Condition{Stored: "the traffic between the regions was delayed", Cause: cause.UnmetRule},
 	Apply: func(p *Pass) {

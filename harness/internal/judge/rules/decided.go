@@ -66,7 +66,8 @@ var otherwiseInconclusive = &Rule{
 	ID:    "otherwise-inconclusive",
 	Stage: Remark,
 	Doc: "A loss of data that breaks no promise remains the verdict of a run that misses a condition, and so does any anomaly of a " +
-		"target without promises. The unmet condition is then a note. If you state requirements, the verdict is unknown instead.",
+		"target without promises. The unmet condition is then a note. The verdict is unknown instead if you state requirements, or if " +
+		"the wipe of a majority explains the anomaly.",
 	Remedy: remedy.Textf("meet the condition before you rely on the absence of other anomalies"),
 	Apply: func(p *Pass) {
 		if p.Outcome.Verdict == consistency.Allowed && p.Outcome.Inconclusive != "" {

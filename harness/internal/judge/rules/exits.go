@@ -21,9 +21,10 @@ func endsProcess(e record.Event) bool { return showsFailure(e) || e.Kind == reco
 var refusalToStart = &Rule{
 	ID:    "refusal-to-start",
 	Stage: Screen,
-	Doc: "A server that exits before the load may only have rejected its configuration. If the cluster then started, the exit counts only " +
-		"with a failure in the log. If it did not start, the exit counts only with a panic or a sanitizer's report, whose message names " +
-		"neither an error of the setup, such as a missing file, nor one of the run's options.",
+	Doc: "A server that exits before the load may only have rejected its configuration. If the cluster then started, the exit counts " +
+		"only with a failure in the log, or if it is the crash of a child process. If the cluster did not start, the exit counts only " +
+		"with a panic or a sanitizer's report, whose message names neither an error of the setup, such as a missing file, nor one of " +
+		"the run's options.",
 	Remedy: remedy.Textf("read the node's log, and check the server's command and options"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {
@@ -86,9 +87,10 @@ func assertsOnIOError(e record.Event, strikes []history.Strike) bool {
 }
 
 var failureOfStarvedNode = &Rule{
-	ID:     "failure-of-starved-node",
-	Stage:  Screen,
-	Doc:    "A process may fail while a fault takes away its disk or its memory. That excuses neither a data race nor a failed assertion.",
+	ID:    "failure-of-starved-node",
+	Stage: Screen,
+	Doc: "A process may exit while a fault takes away its disk or its memory. A failure in its log is excused at any time of a run with " +
+		"such a fault on that node. That excuses neither a data race nor a failed assertion.",
 	Remedy: remedy.Textf("read the node's log to see how it handled the fault"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {
@@ -106,7 +108,8 @@ var restartedServices = &Rule{
 	Stage: Screen,
 	Only:  applications,
 	Doc: "A service may exit during a fault of a dependency, or within the time allowed for recovery after it, if its restart policy " +
-		"starts it again. Many services reconnect in that way by design. That excuses neither a data race nor a failed assertion.",
+		"starts it again. Many services reconnect in that way by design. That excuses neither a data race nor a failed assertion, and " +
+		"nothing at all if the plan promises or requires stays-up.",
 	Remedy: remedy.Textf("to forbid such exits, use %s", remedy.Set("require", string(consistency.StaysUp))),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {

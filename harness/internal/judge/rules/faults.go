@@ -73,8 +73,9 @@ var moveStateToDisk = remedy.Textf("make sure that the server's files are in its
 var faultsOutOfReach = &Rule{
 	ID:    "state-out-of-reach",
 	Stage: Screen,
-	Doc: "A disk fault has had no effect if the server keeps files outside its data directory. A power loss does reach files in memory. It " +
-		"reaches a shared volume only in a run in which all nodes that share the volume lost power together.",
+	Doc: "A disk fault has had no effect if the server keeps files outside its data directory. A power loss does reach files in memory. " +
+		"It reaches a shared volume only in a run in which all nodes that share the volume lost power together, and a wipe never " +
+		"reaches such a volume.",
 	Remedy: moveStateToDisk,
 	Apply: func(p *Pass) {
 		for i, s := range p.History.Strikes {
@@ -135,8 +136,9 @@ var sparedPowerLoss = &Rule{
 var untestedFailover = &Rule{
 	ID:    "untested-failover",
 	Stage: Remark,
-	Doc: "If faults on a minority stopped the other nodes' writes, and none lasted until they resumed, no failover was tested. The verdict " +
-		"stays, because a system need not have a failover.",
+	Doc: "If faults on a minority stopped the other nodes' writes, and none lasted until they resumed, no failover was tested. The " +
+		"verdict stays, because a system need not have a failover. A run with a finding, a long outage or unreliable timing gets no " +
+		"such note.",
 	Remedy: remedy.Textf("if the system can fail over, use a longer %s", remedy.Set("fault-duration")),
 	Apply: func(p *Pass) {
 		m := p.Metrics

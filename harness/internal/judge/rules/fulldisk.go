@@ -37,8 +37,10 @@ var fullDiskRemark = &Rule{
 var failureOnFullDisk = &Rule{
 	ID:    "failure-on-full-disk",
 	Stage: Screen,
-	Doc: fmt.Sprintf("A failure is not a crash if its log says that no space is left, or if the node's disk was full before it or within %s "+
-		"after it. That excuses neither a data race nor a failed assertion.", prose.HowLong(diskFullDelay)),
+	Doc: fmt.Sprintf("A failure is not a crash if the node's disk was full before it or within %s after it. Neither is a failure whose log says that "+
+		"no space is left, unless an earlier fault took away that node's disk or memory. That excuses neither a data race nor a failed "+
+		"assertion.",
+		prose.HowLong(diskFullDelay)),
 	Remedy: writeLess,
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool { return outOfSpace(e, p.Record) })

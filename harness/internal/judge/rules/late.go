@@ -43,8 +43,9 @@ var laggingQueues = &Rule{
 	Stage:     Excuse,
 	OfHistory: true,
 	After:     []*Rule{lateWrites},
-	Doc: "If a replica of a built-in datastore was still behind when the queues were drained, missing elements are not reported as lost, " +
-		"because that replica may have served every dequeue. The run is inconclusive.",
+	Doc: "If the target reported that a replica was still behind when the queues were drained, missing elements are not reported as " +
+		"lost, because that replica may have served every dequeue. The run is inconclusive. This does not apply to a server that a plan " +
+		"starts with a command or a Compose file.",
 	Remedy:    allowMoreTime,
 	Condition: settled,
 	Apply: func(p *Pass) {

@@ -19,8 +19,8 @@ var wipedMajority = &Rule{
 	Stage:     Excuse,
 	OfHistory: true,
 	After:     []*Rule{laggingQueues},
-	Doc: "No system can survive a fault that erases the disks of a majority of its nodes, counting those with damaged files. An anomaly " +
-		"that such a fault explains breaks neither a promise nor a requirement.",
+	Doc: "No system can survive a fault that erases the disks of a majority of its nodes, or of the nodes of one role. Nodes whose files " +
+		"were damaged at any time count too. An anomaly that such a fault explains breaks neither a promise nor a requirement.",
 	Remedy: remedy.Textf("to test durability, wipe only a minority of the nodes"),
 	Apply: func(p *Pass) {
 		wiped := facts.MajorityWipes(p.Record)

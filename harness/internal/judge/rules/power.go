@@ -28,7 +28,7 @@ var powerMeasured = &Rule{
 	Stage: Require,
 	Doc: fmt.Sprintf("The measurement of the detection power must finish within %s. For an imported history, and for a run with findings but "+
 		"without requirements, a failed measurement is only a note.", prose.HowLong(checking.DefaultTimeout)),
-	Remedy:    remedy.Textf("use a shorter %s or more %s", remedy.Set("time-limit"), remedy.Set("keys")),
+	Remedy:    remedy.Textf("if the measurement timed out, use a shorter %s or more %s", remedy.Set("time-limit"), remedy.Set("keys")),
 	Condition: &Condition{Weight: Open},
 	Apply: func(p *Pass) {
 		switch why := p.Power.Unmeasured; {

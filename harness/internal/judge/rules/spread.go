@@ -20,9 +20,10 @@ import (
 var survivals = &Rule{
 	ID:    "survival",
 	Stage: Detect,
-	Doc: `A requirement such as "browse survives db" is violated if the request works without faults, and is not served during a fault of ` +
-		"that service alone. It is not tested if no such fault took effect, too few requests completed, an earlier fault or a rate limit " +
-		"masked the result, or the timing was unreliable.",
+	Doc: "A requirement such as \"browse survives db\" is violated if the request works without faults, and is not served during a fault " +
+		"of that service alone. It is not tested if the run lacks the request or the service, if no such fault took effect, or if too " +
+		"few requests completed or succeeded without faults. Neither is it tested if an earlier fault, a rate limit, a stall of capsize " +
+		"or a skewed clock may have caused the failures.",
 	Remedy:    remedy.Textf("give the request a fallback or a timeout for that service; if it was not tested, do what the reason says"),
 	Condition: &Condition{Stored: "a request that must survive a failure was tested", Cause: cause.UnmetRule, Advice: InDetail},
 	Apply: func(p *Pass) {

@@ -27,10 +27,11 @@ const (
 var lightenLoad = remedy.Textf("if the application is too slow for the load, set a lower %s or a longer %s", remedy.Set("rate"), remedy.Set("op-timeout"))
 
 var workedWithoutFaults = &Rule{
-	ID:        "worked-without-faults",
-	Stage:     Require,
-	Only:      applications,
-	Doc:       "An application must serve each of its requests before the first fault. Otherwise the run says nothing about faults.",
+	ID:    "worked-without-faults",
+	Stage: Require,
+	Only:  applications,
+	Doc: "If no fault was healed, an application must have served each of its requests before the first fault. Otherwise the run says " +
+		"nothing about faults.",
 	Remedy:    lightenLoad,
 	Condition: &Condition{Stored: "the application worked without faults", Cause: cause.UnmetRule},
 	Apply: func(p *Pass) {

@@ -29,9 +29,11 @@ var outageInHistory = &Rule{
 	ID:    "outage-in-history",
 	Stage: Detect,
 	Only:  withoutRecoveryTest,
-	Doc: fmt.Sprintf("If the history has final reads, or if you require recovers, writes or reads must not keep failing on all nodes for %s "+
-		"after the last heal. The evidence is too weak if operations of the other kind succeeded meanwhile, if the nodes may still have "+
-		"been starting, or if the median latency exceeds half the timeout.", prose.HowLong(minOutage)),
+	Doc: fmt.Sprintf("Writes or reads must not keep failing on all nodes for %s after the last heal. This is checked if you require recovers, or if "+
+		"the history has final reads and is not from capsize's first release. If operations of the other kind succeeded meanwhile, the "+
+		"system is not blamed. The evidence is also too weak if the nodes may still have been starting, or if the operations timed out "+
+		"and the median latency exceeds half the timeout.",
+		prose.HowLong(minOutage)),
 	Remedy:    readLogsAfterHeal,
 	Condition: available,
 	Apply: func(p *Pass) {
