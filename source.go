@@ -9,10 +9,10 @@ import (
 //
 //go:embed go.mod go.sum
 //go:embed cmd/capsize-node/*.go
-//go:embed internal/bridge/*.go
-//go:embed internal/nodelog/*.go
-//go:embed internal/nodemain/*.go
-//go:embed internal/project/*.go
+//go:embed internal/deploy/bridge/*.go
+//go:embed internal/deploy/nodemain/*.go
+//go:embed internal/deploy/project/*.go
+//go:embed internal/logs/nodelog/*.go
 //go:embed targets/containers/agent/clock/*.go targets/containers/agent/clock/*.s
 //go:embed targets/containers/agent/server/*.go
 //go:embed targets/internal/childcrash/*.go

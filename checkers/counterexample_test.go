@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestCounterexamplesExplainTheViolation falsifies one response of a linearizable history, and checks each

@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestManyDeletes: one wrong read of a long register that was deleted again and again is found within the usual budget,

@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestAgainstBruteForce compares verdicts with brute force on thousands of small histories, linearizable and not, and

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestVerdictsSurviveChangesOfForm writes what was read in another form than what was written. Right answers stay

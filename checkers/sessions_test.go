@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // lagging simulates a store with one order of writes whose reads may be stale. If lag is shared by the keys, each

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/nodeevent"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 )
 
 // Trigger is a time that depends on what happens in a run, such as "300ms after leader changes". The zero value is none.

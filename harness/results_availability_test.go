@@ -19,7 +19,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 const ms = time.Millisecond

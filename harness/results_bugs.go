@@ -10,8 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // searchedLog is how many bytes at the end of each log are searched for a [Signature].

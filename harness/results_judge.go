@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Judge decides from what was recorded alone. It always returns results; a checker that fails or panics makes the

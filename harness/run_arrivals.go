@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // HasInterchangeableClients reports whether any worker can make any call. Locks, leases and subscriptions belong to one worker.

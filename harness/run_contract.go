@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // The timing of the contract check before a run. A healthy cluster needs a single round, and none of these.

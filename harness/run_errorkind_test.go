@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 type quotingError struct{ error }

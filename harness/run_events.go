@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/crash"
-	"github.com/capsize-dev/capsize/internal/nodelog"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // eventLog writes events.jsonl, a line for each event as it happens. It may be used by several goroutines.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Response is what the call of a [Clause] got. Its texts are single lines without secrets.

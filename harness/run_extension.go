@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // A swarm may leave hardly a moment without a fault, so that a type of operation, or a node, has too few successes for a verdict. Virtual

@@ -9,7 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // finish ends the record: run.json says how the run ended. It returns what failed, unless the user interrupted the run.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/invariant"
-	"github.com/capsize-dev/capsize/internal/nodelog"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const (

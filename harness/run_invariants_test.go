@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/invariant"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 type ruledTarget struct {

@@ -16,8 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // How long a fault may take to be injected, measured and healed, and how long after that it is abandoned. These limits

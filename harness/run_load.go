@@ -12,9 +12,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/replay"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // load runs the workers. Each worker talks to one node and makes one call at a time. If a call ignores its deadline,

@@ -12,7 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 func recordedOf(t *testing.T, res Results) Recorded {

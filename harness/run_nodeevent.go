@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 )
 
 // nodeEvent is an event inside a node that a strike has waited for. The zero value is none.

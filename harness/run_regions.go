@@ -10,8 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/internal/regions"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // checkRegions refuses regions that are invalid, or that the target is known not to support.

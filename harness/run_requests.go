@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/valuerange"
+	"github.com/capsize-dev/capsize/internal/contract/valuerange"
 )
 
 // forApplication returns the workload for one run of an application, which may be nil. It can invoke the application's requests, and

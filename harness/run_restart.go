@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // This file meets the prerequisite of a restart. No single moment suits all bugs. A node that stays stuck, or that appends to a torn

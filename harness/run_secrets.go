@@ -2,7 +2,7 @@ package harness
 
 import (
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // secretsOf returns the redactor for the variables that a run records only by name.

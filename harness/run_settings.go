@@ -12,9 +12,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/environ"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/envfile"
-	"github.com/capsize-dev/capsize/internal/regions"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Test describes a run. It can be run many times. The comments beside the fields give the defaults, which apply to

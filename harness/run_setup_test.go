@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/workloads"
 )
 

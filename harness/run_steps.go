@@ -17,10 +17,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/filelock"
-	"github.com/capsize-dev/capsize/internal/replay"
-	"github.com/capsize-dev/capsize/internal/secret"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // Every random generator of a run is seeded with the run's seed and one of these numbers, so that an additional random

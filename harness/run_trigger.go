@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // supported returns an error if the trigger depends on a node that the cluster does not have, or on an event that it cannot report.

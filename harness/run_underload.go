@@ -12,7 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
-	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // Kind is one kind of fault: the part of a fault's name before the colon.

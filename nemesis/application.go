@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 // replicaPauses is how often the replicas of an application's own service are paused. Only a pause that begins while a replica holds a lock,

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Clients cuts the links between nodes and their clients in both directions. Links between nodes are not affected. It

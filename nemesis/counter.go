@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // counter is a number that each node keeps and that only grows. Its growth is the evidence of a fault.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Flip stops nodes and inverts one bit in one of the files of each. The heal restarts them, but the damage stays: see

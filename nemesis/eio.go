@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // EIO makes an operation of the nodes' disks fail with an I/O error. If op is "", each injection chooses one. A server may exit because of

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 )
 
 // This file has the lanes of the search for real servers that aim at events inside nodes. Outside simulation, their strikes come at the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Pause freezes the processes of nodes until the heal. They keep their memory, connections and ports, and continue as

@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // OnProcess returns a [Kill], [Stop] or [Pause] that hits only one process of each of its nodes. It needs

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 )
 
 // namesRegion reports whether a selector is "region" or a name such as "r2". A role or one of its nodes with that name takes precedence.

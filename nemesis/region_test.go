@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

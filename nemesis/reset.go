@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Reset resets the open connections between the nodes and all others, once. The nodes can connect again immediately, so

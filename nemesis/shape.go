@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Shape says which links a partition cuts. [One], [Minority], [Leader] and [LeaderOrOne] divide the cluster into these nodes and all

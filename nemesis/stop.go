@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Stop asks the processes of nodes to exit, as an operator would. The heal restarts them with the data on their disks.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // The time between two steps, and the limit for all cuts or all mends. Together they stay well below the time limit of

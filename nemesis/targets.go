@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // Targets says which nodes a fault affects: one of the constants, or [Only] the named nodes. A fault chooses among the

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // How long the evidence waits for an upgraded node to serve, and the pause between two attempts. The next strike of the lane waits

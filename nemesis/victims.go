@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // processState returns the state of a node's process. A node without harness.ProcessInspector counts as running, but

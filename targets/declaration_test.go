@@ -9,8 +9,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
-	"github.com/capsize-dev/capsize/internal/imagename"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/program"

@@ -13,7 +13,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/capsize-dev/capsize/internal/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/detect"

@@ -38,9 +38,9 @@
 //   - native/hub sets up the namespaces of native nodes.
 //   - nodes/router forwards client connections to the leader.
 //   - program/spawner starts a user's client processes.
-//   - The module's internal/bridge carries the messages of a Maelstrom node. Package program/internal/maelstrom has its clients.
+//   - The module's internal/deploy/bridge carries the messages of a Maelstrom node. Package program/internal/maelstrom has its clients.
 //
-// Package internal/nodeprogram finds or builds that program, and the module's internal/nodemain lists its services.
+// Package internal/nodeprogram finds or builds that program, and the module's internal/deploy/nodemain lists its services.
 //
 // A simulated node has no such program. Package internal/lockstep/guest is compiled into its server instead.
 package targets

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/nodes"

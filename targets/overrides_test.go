@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logrecord"
+	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 )
 
 // LogClient appends to ordered logs by key, and subscribes to them. A record is an offset and a value. Offsets are not negative,

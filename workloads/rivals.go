@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 const (

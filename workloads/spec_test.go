@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestDatatypes compares what the datatypes say about themselves with their Apply.

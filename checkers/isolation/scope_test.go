@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // withStaleRead returns a long serial history of registers, which ends with a stale read. It is serializable.

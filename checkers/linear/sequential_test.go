@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // interleaves decides by trying every order that respects the order of every process.

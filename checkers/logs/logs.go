@@ -32,7 +32,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers/internal/once"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/logrecord"
+	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 )
 
 // The functions of a history.

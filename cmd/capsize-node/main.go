@@ -2,6 +2,6 @@
 // few services, but it is much smaller because it imports little of capsize. Package targets/internal/nodeprogram says when it is used.
 package main
 
-import "github.com/capsize-dev/capsize/internal/nodemain"
+import "github.com/capsize-dev/capsize/internal/deploy/nodemain"
 
 func main() { nodemain.Main() }

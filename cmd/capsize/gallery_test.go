@@ -24,7 +24,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // The gallery is results/gallery. For each target and setting it has a small plan, a recorded run, and how many runs

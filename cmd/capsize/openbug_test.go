@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestLateVotes runs the plan of docs/evidence/hashicorp-raft.md, whose times fit every program: they depend on what happens in

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestNightlyActionWithAProgram runs the script of the GitHub action in the repository of a team, with the team's

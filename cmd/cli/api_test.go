@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestReleasedNamesCompile builds a module that uses every name that the packages of the release export. With

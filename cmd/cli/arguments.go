@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
 // many is for [takes], if there is no upper limit.

@@ -49,10 +49,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/gcpercent"
-	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
@@ -110,7 +110,7 @@ func Main(ctx context.Context, catalogue Catalogue, args []string) int {
 	}
 
 	a.args = args
-	gcpercent.LongHistories()
+	memory.TuneGCForLongHistories()
 	ctx, stop := interruptible(ctx)
 	defer stop()
 	defer a.records.Close()

@@ -17,8 +17,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/gcpercent"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -53,7 +53,7 @@ type suite struct{ *testing.M }
 
 func (s suite) Run() int {
 	os.Args[0] = "capsize" // the workers and simulations that a test starts inherit this name
-	gcpercent.ManyShortHistories()
+	memory.TuneGCForManyShortHistories()
 	return s.M.Run()
 }
 

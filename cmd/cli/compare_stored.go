@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // fixedFlags are those that a target gets from the stored comparison to which it is added.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/indocker"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // dockerFlag is the value of --in-docker, which is a switch that can also name an image.

@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // helpTopic is a page of the help that is not about one command. It ends with the flags of the group that has its name.

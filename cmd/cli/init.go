@@ -8,8 +8,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/scaffold"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/compose"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 const initHelp = `init writes capsize.yaml, a plan that tests your server, and a GitHub Actions

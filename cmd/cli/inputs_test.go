@@ -11,7 +11,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // inputs are the histories in testdata/inputs, as people write them, with the right answers of check.

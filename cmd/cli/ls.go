@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 func (a *app) lsCommand() *cobra.Command {

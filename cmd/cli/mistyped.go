@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // checkQuotes refuses the two common mistakes with quotes on a command line that ends with a server's command. args are the

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestReleasedNightlyTestsKeepTheirNamesAndShards guards the names under which nightly runs store their history. A test that is renamed

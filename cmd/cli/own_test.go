@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestPartsOfYourOwn builds a command line in another module, with parts that this module does not know, and uses each

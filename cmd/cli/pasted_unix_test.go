@@ -16,7 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // terminal is a user's shell in an empty directory.

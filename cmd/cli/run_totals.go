@@ -12,8 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
 )
 
 // resultsWithTotals is what "run --runs N --json" prints: the results of the worst run, with one more key.

@@ -18,8 +18,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // The plan leaves its faults open, so seed 3 is a swarm and seed 4 has the recommended faults. Its runs are too short for a verdict,

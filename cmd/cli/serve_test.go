@@ -21,8 +21,8 @@ import (
 	cdpruntime "github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
-	"github.com/capsize-dev/capsize/internal/browsertest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/browsertest"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // resultsWithoutPages returns a directory with two nightly runs that have failed, a valid run and a comparison, but no HTML file.

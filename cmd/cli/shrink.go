@@ -24,9 +24,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/stats"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 func (a *app) shrinkCommand() *cobra.Command {

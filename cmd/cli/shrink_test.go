@@ -16,8 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -24,10 +24,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/depends"
-	"github.com/capsize-dev/capsize/internal/messages"
-	"github.com/capsize-dev/capsize/internal/testtier"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/depends"
+	"github.com/capsize-dev/capsize/internal/debug/messages"
+	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // stored returns the files or folders of earlier versions that match a pattern.

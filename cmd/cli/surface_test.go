@@ -23,8 +23,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/messages"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/messages"
+	"github.com/capsize-dev/capsize/internal/debug/why"
 )
 
 // TestWhatIsReleasedIsStillThere compares what people type, and what their programs read, with the list of the release.

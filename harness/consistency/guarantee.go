@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Guarantee is something that a system promises and that a history can break. A target promises some, a user may require

@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/buildscript"
+	"github.com/capsize-dev/capsize/internal/deploy/buildscript"
 )
 
 // RunPlan runs a plan as [Run] runs a test. The plan is the name of a file, such as the repro.yaml of a run, or its

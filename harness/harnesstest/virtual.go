@@ -14,9 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/compose"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // Effects says what a fault did to the nodes that it affected. Verdicts and reports depend on the effects and not on the fault's name,

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultset"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 // Accepted has the failures that a plan accepts, each with a note or a link. A key is an [Identity], which may follow the name of a target

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultset"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 // criterion selects the runs of a [Group] among those with one outcome: by a known bug, a warning or a fault. The zero value stands for the

@@ -1,6 +1,6 @@
 package nights
 
-import "github.com/capsize-dev/capsize/internal/stats"
+import "github.com/capsize-dev/capsize/internal/series/stats"
 
 // chance returns the probability that a failure shows in at least so many of tonight's runs, if it is as frequent as it was before.
 func chance(tonight, of, before, beforeOf int) float64 {

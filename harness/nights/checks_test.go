@@ -3,8 +3,8 @@ package nights
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/faultset"
-	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 func TestTheNameOfACheckIsNeverSplit(t *testing.T) {

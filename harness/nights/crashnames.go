@@ -3,7 +3,7 @@ package nights
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/crash"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
 )
 
 // maskNames gives one identity to the crashes of a target that differ only in names: see [crash.Patterns]. It changes the runs, but not

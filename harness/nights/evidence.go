@@ -10,10 +10,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/faultset"
-	"github.com/capsize-dev/capsize/internal/nodelog"
-	"github.com/capsize-dev/capsize/internal/warnings"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 // This file has what the history records about a run so that it can be grouped with others.
@@ -28,7 +28,7 @@ func AnomaliesOf(res harness.Results) Names {
 			line = nodelog.LastLines(f.Log, 1)
 		}
 		if line != "" {
-			names = append(names, f.Name+" ("+cmp.Or(warnings.Template(line), warnings.Mask(line))+")")
+			names = append(names, f.Name+" ("+cmp.Or(crash.WarningTemplate(line), crash.MaskNumbers(line))+")")
 		} else {
 			names = append(names, f.Name)
 		}

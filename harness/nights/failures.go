@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // Failure is one outcome of a target in one night: a violation, an allowed anomaly, or a cause of unknown verdicts.

@@ -3,7 +3,7 @@ package nights
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // Fix is an outcome that has stopped occurring. It is new if it returns.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // Group is runs with one outcome that probably have one cause. They show the same known bug, have logged the same warning or, where the

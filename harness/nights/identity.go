@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/crash"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
 )
 
 // Identity names an outcome of a target's runs. The history, the groups, the exit code and the accepted failures of a plan all use it. It is

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // proved returns a finding with some proofs. The first operation of each is the wrong one.

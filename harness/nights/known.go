@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // falseFixes is the fraction of nights in which some outcome may seem to have stopped by chance. Its return then fails a night.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/cause"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
 )
 
 // Row is a target under each of the faults.

@@ -3,7 +3,7 @@ package nights
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/faultset"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 // unexplained returns the fresh runs with an outcome that neither a plan accepts nor the reported runs have made known.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // outcome returns results with some findings or causes: "lost write", "crash:MESSAGE:PLACE", "?no-recovery" or another cause.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
 )
 
 // Night is what a night found, as in nightly.json. The zero value has proved nothing.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/cause"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
 )
 
 func run(night, cell string, seed uint64, verdict harness.Validity) Run {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // falseAlarms is the fraction of nights in which some rate may seem to have risen by chance.

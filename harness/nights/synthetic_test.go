@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/stats"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // search has the outcomes of a simulated swarm. Its other runs passed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // Tested is how much a night has tested one target. It counts only the runs with a verdict.

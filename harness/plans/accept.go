@@ -6,8 +6,8 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/faultset"
-	"github.com/capsize-dev/capsize/internal/yamlfile"
+	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 const acceptExample = "accept: {lost write: see issue 12}"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // applicationRate fills a connection pool within seconds if requests hang, and most applications sustain it on a laptop.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/invariant"
-	"github.com/capsize-dev/capsize/internal/yamlfile"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
 )
 
 // Check is a rule of an application, which becomes a [harness.Invariant].

@@ -12,9 +12,9 @@ import (
 	"github.com/kballard/go-shellquote"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/internal/gorun"
-	"github.com/capsize-dev/capsize/internal/plankey"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // DefaultFile is the plan of a project's own server, in the folder where the user is.

@@ -9,7 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/internal/environ"
-	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
 // Resolve fills what a plan leaves open, with what its target recommends and a random seed, and converts it to a test.

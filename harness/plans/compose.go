@@ -9,9 +9,9 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/internal/compose"
-	"github.com/capsize-dev/capsize/internal/envfile"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // composeKey matches the line that tells most Compose files from a plan without parsing, which may fail or be slow.

@@ -8,7 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // YAML folds the lines of most scalars into one. That turns a backslash at the end of a line, which continues a shell

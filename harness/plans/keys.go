@@ -5,10 +5,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/compose"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
 	"github.com/capsize-dev/capsize/nemesis"
 
-	key "github.com/capsize-dev/capsize/internal/plankey"
+	key "github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // Plan describes a run. A field that is zero means the recommendation of the target, or the default of the harness if

@@ -11,8 +11,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/compose"
-	"github.com/capsize-dev/capsize/internal/yamlfile"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
+	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // DefaultTarget is the target of a plan that names none.

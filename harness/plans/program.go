@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
 )
 
 // pinnedTo returns the plan with the programs that recorded the run in a folder: the exact versions of published servers and, in

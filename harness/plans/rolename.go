@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/placeholdernames"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -20,7 +20,7 @@ func CheckRoleName(name string) error {
 			Try("use at most 30 lower-case letters, digits, - and _; start with a letter, and end with a letter or a digit")
 	case nemesis.IsKeyword(name):
 		return advice.Refuse("a role cannot be named %s, because that word has its own meaning in a list of faults", name).Try(rename)
-	case placeholdernames.IsName(name):
+	case plankey.IsPlaceholder(name):
 		return advice.Refuse("a role cannot be named %s, because {%s} is a placeholder", name, name).Try(rename)
 	case name == "localhost":
 		return advice.Refuse("a role cannot be named %s, because that host name is reserved", name).Try(rename)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

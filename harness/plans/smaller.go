@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Application marks a target whose clients reach a service with dependencies, rather than a datastore. Its requests keep arriving while

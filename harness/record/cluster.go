@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 )
 
 // Regions places the nodes of a cluster, in their order, in regions that are equally far apart. The zero value means no regions.

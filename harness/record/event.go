@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Event is something that happened to a node, or to capsize itself, beside the calls and the faults. See harness.Env.Event.

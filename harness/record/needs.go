@@ -9,7 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // HasRequest reports whether an operation is one of the Requests. The application may be nil.

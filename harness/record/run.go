@@ -7,8 +7,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/plankey"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Upgrade names the two versions of a server in a run.

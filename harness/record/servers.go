@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/pin"
+	"github.com/capsize-dev/capsize/internal/host/pin"
 )
 
 // Servers holds the executables that a harness.Builder has built, by the name of the role that runs each. The server of a target without

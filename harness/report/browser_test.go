@@ -27,7 +27,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/browsertest"
+	"github.com/capsize-dev/capsize/internal/testing/browsertest"
 )
 
 // TestBrowser opens the report in a real browser. The page must make no requests and report no errors, be readable

@@ -4,7 +4,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/harness/report/internal/series"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // AllowCommand follows a command that runs the plan of a server program.

@@ -21,7 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/browsertest"
+	"github.com/capsize-dev/capsize/internal/testing/browsertest"
 	"github.com/capsize-dev/capsize/workloads"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/browsertest"
+	"github.com/capsize-dev/capsize/internal/testing/browsertest"
 )
 
 func TestLogFilters(t *testing.T) {

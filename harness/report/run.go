@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // Input is what a report is made from. Fields may be left at their zero value; the report then says less. Its fields are:

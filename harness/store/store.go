@@ -31,8 +31,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // The files in the folder of a run.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // processTree is a process, followed by its living descendants.

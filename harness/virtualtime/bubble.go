@@ -17,8 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/virtualtime/internal/runtimerand"
-	"github.com/capsize-dev/capsize/internal/replay"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // exitDiskFull is the exit code of a child whose disk is full. It cannot say so in run.json or in its output, which are on that disk.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // nodeLabel is the profiler label of the goroutines of a simulated node. A goroutine gets it from the one that starts it, and

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // When a run counts as stuck. The limits are measured in such a way that a busy machine does not reach them.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/capsize-dev/capsize/internal/hugepages"
+	"github.com/capsize-dev/capsize/internal/host/memory"
 )
 
 // alignHeap makes the memory that a run uses begin at the same address in all processes with one seed, whatever the program
@@ -19,7 +19,7 @@ func alignHeap() {
 	end := uintptr(last) + room
 	boundary := (end + arena - 1) / arena * arena
 	filled = append(filled, last, unsafe.Pointer(unsafe.SliceData(make([]byte, boundary-end))))
-	hugepages.UseForHeap(96 << 20) // the garbage collector is off, so a run uses some 80 MB
+	memory.UseHugePagesForHeap(96 << 20) // the garbage collector is off, so a run uses some 80 MB
 
 	fill := func(allocate func() unsafe.Pointer) {
 		for last := uintptr(0); last < boundary; {

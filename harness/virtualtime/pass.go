@@ -11,9 +11,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/coverage"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
+	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // pass is the outcome of recording a run once.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/depends"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/debug/depends"
 )
 
 // A supervisor cannot trap everything: generated code may read the processor's cycle counter, for example. So a supervised run is

@@ -20,9 +20,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/nodemain"
-	"github.com/capsize-dev/capsize/internal/project"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/internal/damage"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

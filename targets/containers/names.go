@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // checkResolver returns an error if the services of a Compose project could not resolve each other's names. A project's nodes can reach

@@ -13,8 +13,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // networks returns the cluster's own bridge networks. Only a Compose project can have several.

@@ -18,7 +18,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/nodes"

@@ -10,7 +10,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/survey"

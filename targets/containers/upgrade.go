@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/imagename"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
 )
 

@@ -14,7 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 

@@ -13,8 +13,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logrecord"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/logrecord"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
 

@@ -12,7 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logrecord"
+	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )

@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Spec describes the nodes of a cluster.

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )

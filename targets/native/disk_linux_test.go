@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/internal/ext4test"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"

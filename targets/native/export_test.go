@@ -1,7 +1,7 @@
 package native
 
 import (
-	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/host/memory"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -17,9 +17,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/nodemain"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
-	"github.com/capsize-dev/capsize/internal/userns"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
+	"github.com/capsize-dev/capsize/internal/host/userns"
 	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )

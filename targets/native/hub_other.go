@@ -8,7 +8,7 @@ import (
 	"net"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 )
 
 // A server can reach the node program as /proc/PID/exe of a service beside it, and no read-only mount applies to that path.

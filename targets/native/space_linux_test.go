@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/memory"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/nodes"

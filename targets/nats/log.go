@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 // AppendRecord publishes the value, and returns its sequence number in the stream. The message has an ID, which is what NATS requires

@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // codeTTLDisabled is the server's error for a message with a time to live in a stream that allows none.

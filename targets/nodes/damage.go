@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/targets/internal/catchup"
 )
 

@@ -14,7 +14,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // tailLines is how many lines of a log an error message quotes.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 )

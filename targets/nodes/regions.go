@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 )
 
 // DialContext is [Cluster.DialContext] for a client in this node's region: a connection to a node in another region has the round-trip

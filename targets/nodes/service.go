@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // Project returns the cluster's Compose project, or nil. Its type is not part of the API.

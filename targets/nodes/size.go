@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // checkSizes refuses a role that has fewer nodes than its Spec.MinNodes.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )

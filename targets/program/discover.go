@@ -15,7 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/internal/listening"

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 )
 
 // homeFiles has the content of each file of a home directory, or "-> TARGET" for a link. "~" stands for that directory.

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/nodelog"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/clients"

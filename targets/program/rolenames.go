@@ -9,7 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/placeholdernames"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
@@ -98,7 +98,7 @@ func (r *rolePlaceholders) checkSpelling(text string) error {
 	for _, found := range anyName.FindAllStringSubmatch(text, -1) {
 		word := found[1]
 		near := harness.Nearest(word, r.names)
-		if found[0][0] != '$' && near != "" && !placeholdernames.IsName(word) {
+		if found[0][0] != '$' && near != "" && !plankey.IsPlaceholder(word) {
 			return advice.Refuse("unknown placeholder %s", found[0]).Try("if you mean the role, write {" + near + "} or {" + near + ":TEXT}")
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // runtimes returns the runtimes in which the role can run.

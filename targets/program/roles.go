@@ -12,9 +12,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/messages/wire"
-	"github.com/capsize-dev/capsize/internal/project"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // Client is a connection to one node. It sends each call once. An error wraps harness.ErrNotApplied when the call

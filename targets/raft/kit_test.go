@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/harnesstest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // The clean target is held against the contracts that every target has.

@@ -12,7 +12,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // definite lists the errors after which a call certainly has no effect, with the reason. After any other error the

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
 // Normalize returns the variables in the form that is recorded: sorted by name, with only the last entry for each name.

@@ -3,7 +3,7 @@ package impact_test
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func TestMain(m *testing.M) { testtier.Compute(m) }

@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Case is everything that the verdict follows from.

@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // withReport returns the state after a rule's report. It shares memory with the earlier state, which it leaves as it is.

@@ -7,7 +7,7 @@ package recording
 import (
 	"context"
 
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // Options are the parts of a run that the recording process provides.

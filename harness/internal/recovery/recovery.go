@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 const (

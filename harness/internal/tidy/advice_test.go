@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // Advice with a flag or a command in its text would name the flag to someone who uses a plan, and capsize to someone who uses go run.

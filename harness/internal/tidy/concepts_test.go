@@ -26,7 +26,7 @@ var concepts = []concept{
 	{
 		name:    "exit codes",
 		pattern: `^((\w+\.)*([eE]xit|[eE]xit(Valid|Violation|Usage|Unknown|Environment|Allowed|Interrupted|TooSlow)) (=|==|!=) [1-9]\d*)$`,
-		except:  []string{"internal/exitcode/", "targets/"}, // a server has its own exit codes
+		except:  []string{"internal/text/exitcode/", "targets/"}, // a server has its own exit codes
 		instead: "use a constant of package exitcode",
 		planted: []string{"const exitUsage = 2", "a.exit = 3", "_ = result.Exit == 130"},
 	}, {
@@ -54,7 +54,7 @@ var concepts = []concept{
 		name: "a suggested command",
 		pattern: `^"[^"]*\bcapsize [a-z]+( [^"]*)? " \+ [^"]|\+ (report\.)?AllowCommand$|^fmt\.\w+f\((\w+, )?"[^"]*\bcapsize [a-z]+( --[a-z-]+)* %s|` +
 			`^strings\.(Cut|Trim|Replace)\w*\([\w.]*\.(Repro|Command|Bisect),`,
-		except:  []string{"internal/cmdline/", "harness/report/internal/run/gather.go"}, // the second has a released constant
+		except:  []string{"internal/text/cmdline/", "harness/report/internal/run/gather.go"}, // the second has a released constant
 		instead: "build a cmdline.Command",
 		planted: []string{
 			`_ = "capsize repro " + shell.Path(ref)`, `_ = run + report.AllowCommand`, `fmt.Fprintf(w, "do capsize explain %s", run)`,

@@ -15,13 +15,13 @@ import (
 
 // mayReadFaultNames has the files that may take the name of a fault apart or compare it with a constant, and why.
 var mayReadFaultNames = map[string]string{
-	"internal/faultname/faultname.go":        "it is the parser",
-	"internal/faultname/sites.go":            "it is the parser",
-	"harness/history/effects.go":             "it supplies the effects that old records lack",
-	"harness/consistency/guarantee.go":       "an exclusion names a kind of fault",
-	"harness/internal/judge/facts/losses.go": "an exclusion names a kind of fault",
-	"harness/harnesstest/fault.go":           "it checks that a name can be typed",
-	"cmd/cli/internal/compare/conditions.go": "it recognizes the schedule that compare itself has written",
+	"internal/contract/faultname/faultname.go": "it is the parser",
+	"internal/contract/faultname/sites.go":     "it is the parser",
+	"harness/history/effects.go":               "it supplies the effects that old records lack",
+	"harness/consistency/guarantee.go":         "an exclusion names a kind of fault",
+	"harness/internal/judge/facts/losses.go":   "an exclusion names a kind of fault",
+	"harness/harnesstest/fault.go":             "it checks that a name can be typed",
+	"cmd/cli/internal/compare/conditions.go":   "it recognizes the schedule that compare itself has written",
 }
 
 func TestOnlyTheParserReadsFaultNames(t *testing.T) {
@@ -33,7 +33,7 @@ func TestOnlyTheParserReadsFaultNames(t *testing.T) {
 		for _, place := range faultNameReaders(t, filepath.Join("..", "..", "..", path), nil) {
 			needed[path] = true
 			if mayReadFaultNames[path] == "" {
-				t.Errorf("%s:%s: read the fault's Effects instead, or parse its name with internal/faultname", path, place)
+				t.Errorf("%s:%s: read the fault's Effects instead, or parse its name with internal/contract/faultname", path, place)
 			}
 		}
 	})

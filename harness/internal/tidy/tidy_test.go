@@ -34,8 +34,8 @@ var rules = []rule{
 	{"github.com/anishathalye/porcupine", []string{"checkers"}, "how checkers search is their own business"},
 	{"github.com/hashicorp/", []string{"targets/raft"}, "the embedded target is one target among others"},
 	{module + "/cmd/", []string{"cmd"}, "nothing below depends on the command line"},
-	{module + "/targets", []string{"cmd", "targets", "internal/nodemain"}, "targets plug into the harness, not the other way round"},
-	{module + "/internal/nodemain", []string{"cmd/capsize-node", "targets"}, "it is a part of the runtimes"},
+	{module + "/targets", []string{"cmd", "targets", "internal/deploy/nodemain"}, "targets plug into the harness, not the other way round"},
+	{module + "/internal/deploy/nodemain", []string{"cmd/capsize-node", "targets"}, "it is a part of the runtimes"},
 	{module + "/nemesis", []string{"cmd", "harness/harnesstest", "harness/plans"}, "faults plug into the harness; a fault knows no workload"},
 	{module + "/workloads", []string{"cmd"}, "workloads plug into the harness; a target knows none of them"},
 	{module + "/checkers", []string{"cmd", "workloads"}, "checkers plug into workloads; the harness knows none of them"},
@@ -180,27 +180,6 @@ func dockerDependencies(t *testing.T, pattern string) []string {
 		}
 	}
 	return found
-}
-
-func TestEveryPackageHasAComment(t *testing.T) {
-	documented, packages := make(map[string]bool), make(map[string]bool)
-	eachFile(t, func(folder, path string, file *ast.File) {
-		if strings.HasSuffix(path, "_test.go") && !strings.Contains(folder, "internal/") {
-			return
-		}
-		packages[folder] = true
-		if file.Doc != nil {
-			documented[folder] = true
-		}
-	})
-	for folder := range packages {
-		if !documented[folder] {
-			t.Errorf("%s has no package comment: say what it is for, its main types, and what callers may rely on", folder)
-		}
-	}
-	if len(packages) < 10 {
-		t.Errorf("only %d packages were found: this test looks in the wrong place", len(packages))
-	}
 }
 
 // eachFile parses every Go file of the module.

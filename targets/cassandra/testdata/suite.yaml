@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - name: the native transport
     replies: {'\x04\x00\x00\x01\x05': '\x84\x00\x00\x01\x06\x00\x00\x00\x02\x00\x00'}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/native/disk"

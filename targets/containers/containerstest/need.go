@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"

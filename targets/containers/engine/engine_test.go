@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // fake is an engine of one API version, on its own socket.

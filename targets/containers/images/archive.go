@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"github.com/capsize-dev/capsize/internal/imagename"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 

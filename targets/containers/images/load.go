@@ -17,8 +17,8 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/internal/filelock"
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"github.com/moby/moby/api/pkg/authconfig"
 	"github.com/moby/moby/api/types/registry"
 
-	"github.com/capsize-dev/capsize/internal/imagename"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
 )
 
 // FullName returns the name of an image with its registry. Testcontainers puts the mirror of a company before every

@@ -17,7 +17,7 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 )
 

@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: the client port, replies: {GET /version: &version 'HTTP/1.1 200 OK\r\n\r\n{"etcdserver":"3.6.0"}'}, otherwise: 'HTTP/1.1 404 Not Found\r\n\r\n', for_clients: true}
   - {name: the peer port, replies: {GET /version: *version, GET /raft/probing: 'HTTP/1.1 200 OK\r\n\r\n'}, otherwise: 'HTTP/1.1 400 Bad Request\r\n\r\n'}

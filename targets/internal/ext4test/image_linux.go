@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/capsize-dev/capsize/internal/filelock"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // The ioctl EXT4_IOC_SHUTDOWN, and its flag that stops the file system without writing the journal or any data.

@@ -16,7 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/filelock"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
 )
 
 // cache is the directory in which executables are kept. Any part of it can be deleted between two commands.

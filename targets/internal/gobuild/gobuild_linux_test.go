@@ -21,9 +21,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/gorun"
-	"github.com/capsize-dev/capsize/internal/pin"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/host/pin"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/git"
+	"github.com/capsize-dev/capsize/internal/host/git"
 )
 
 // exportRevision copies the files of the request's git revision into the work directory, and points the request at the copy. It

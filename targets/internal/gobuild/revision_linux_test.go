@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/git"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/host/git"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func TestRevisions(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/subprocess"
+	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // toolchain is a go command with its directory and environment.

@@ -8,7 +8,7 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // Convert returns the configuration of an image in capsize's terms.

@@ -19,9 +19,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/imagename"
-	"github.com/capsize-dev/capsize/internal/pin"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
+	"github.com/capsize-dev/capsize/internal/host/pin"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 )

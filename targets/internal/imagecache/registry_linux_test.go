@@ -22,7 +22,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/pin"
+	"github.com/capsize-dev/capsize/internal/host/pin"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 )
 

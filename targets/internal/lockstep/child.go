@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor"
 )

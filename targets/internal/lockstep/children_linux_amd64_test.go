@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func TestOnlyAFatalSignalInAChildIsACrash(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/internal/coverage"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 

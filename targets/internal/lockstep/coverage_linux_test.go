@@ -12,8 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/coverage"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // nightOf runs a nightly plan for the store once, and returns its directory.

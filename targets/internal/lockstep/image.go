@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"

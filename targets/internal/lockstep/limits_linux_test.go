@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func misbehave(t *testing.T, how, flags string) outcome {

@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/nodelog"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/abi"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // quickestBugs are the two quickest entries of the scoreboard's plan, and two of NATS that need no other build than that of

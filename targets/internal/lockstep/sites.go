@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/nodeevent"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest/wire"
 )
 

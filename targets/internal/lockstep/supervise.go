@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/depends"
+	"github.com/capsize-dev/capsize/internal/debug/depends"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/supervisor"
 )
 

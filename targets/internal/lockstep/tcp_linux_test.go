@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // The same server must see the same errors in simulation and on Linux.

@@ -24,8 +24,8 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize"
-	"github.com/capsize-dev/capsize/internal/nodemain"
-	"github.com/capsize-dev/capsize/internal/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 	"github.com/capsize-dev/capsize/targets/internal/gobuild"
 )
 

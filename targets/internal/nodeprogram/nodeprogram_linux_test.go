@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 

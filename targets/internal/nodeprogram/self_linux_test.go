@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
 )
 
 func TestOwnExecutablesNeedSourceOnlyForOtherArchitectures(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // Error is an error reply, in the server's words.

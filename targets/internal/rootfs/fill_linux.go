@@ -9,7 +9,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // fill creates a store unless it exists. As in Docker, a volume that is empty gets what the image has at the mount point.

@@ -18,7 +18,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // SystemDirs are the directories that the runtime provides. An unpacked image has them empty.

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // Conn is one end of a connection. It implements net.Conn.

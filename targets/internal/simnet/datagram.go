@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // Packet is what arrives at a port for datagrams.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 type segmentKind = replay.Kind

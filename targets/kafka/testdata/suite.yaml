@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - name: a listener
     replies: {'\x00\x00\x00\x0a\x00\x12': '\x00\x00\x01\x00caps\x00\x00\x00\x00\x00\x01\x00\x00'}

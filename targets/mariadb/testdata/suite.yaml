@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: the client port, greeting: &greeting '\x1d\x00\x00\x00\x0a11.8.3-MariaDB\x00\x05\x00\x00\x00abcdefgh\x00', for_clients: true}
   - {name: a late greeting, greeting: *greeting, delay: 200ms, for_clients: true}

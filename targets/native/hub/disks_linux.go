@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 	"github.com/capsize-dev/capsize/targets/native/disk"
 )

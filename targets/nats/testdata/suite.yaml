@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: the client port, greeting: 'INFO {"server_id":"A","client_id":5} \r\n', for_clients: true}
   - {name: a route, greeting: 'INFO {"server_id":"A","cluster":"c"} \r\n'}

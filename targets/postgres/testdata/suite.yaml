@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: the client port, otherwise: "N", for_clients: true}
   - name: SQL beside gRPC

@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - name: the client port
     replies: {'AMQP\x00\x00\x09\x01': '\x01\x00\x00\x00\x00\x02\x00\x00\x0a\x00\x0a\x00\x09'}

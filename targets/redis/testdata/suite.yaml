@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: a server without PING, otherwise: '-ERR unknown command\r\n', for_clients: true}
   - {name: a password, otherwise: '-NOAUTH Authentication required.\r\n', for_clients: true}

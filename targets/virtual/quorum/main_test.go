@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestMain puts the whole package in the system tier, so that the tests stay exactly as the manual quotes them.

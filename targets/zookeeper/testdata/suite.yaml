@@ -1,4 +1,4 @@
-# The cases for the shared tests. internal/datastoretest describes the keys.
+# The cases for the shared tests. internal/testing/datastoretest describes the keys.
 ports:
   - {name: the client port, replies: {ruok: imok}, for_clients: true}
   - {name: no whitelist, replies: {ruok: 'ruok is not executed because it is not in the whitelist.\n'}, for_clients: true}

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/invariant"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // simulate leaves the load and the faults to the defaults, because a user does not know which of them a bug needs.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 const powerLoss = "- {at: 6s, for: 1s, fault: 'unplug:all'}"

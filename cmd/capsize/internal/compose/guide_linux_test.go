@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 const root = "../../../.."

@@ -3,8 +3,8 @@ package compose
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // runNatively is a short run of a project under a power loss.

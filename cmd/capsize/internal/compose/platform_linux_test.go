@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 func TestAnImageIsPulledForThePlatformOfItsService(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // releasedDir has what earlier releases left. See "Compatibility and releases" in CONTRIBUTING.md.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 var withoutEngine = []string{harness.NativeRuntime, harness.VirtualRuntime}

@@ -5,8 +5,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // holdSubnet creates a network with the labels of a run, and a project that declares the same subnet.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // These simulations load a CPU each, so they do not run beside the trials.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // The other machine is QEMU, with Debian's kernel, one emulated Haswell core, and the files of capsize in other places.

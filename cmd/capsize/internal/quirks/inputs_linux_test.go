@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 

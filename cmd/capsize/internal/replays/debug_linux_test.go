@@ -12,8 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/delve"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/debug/delve"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 

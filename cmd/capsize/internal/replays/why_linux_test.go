@@ -14,9 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/messages"
-	"github.com/capsize-dev/capsize/internal/testtier"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/messages"
+	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/datastoretest"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // These tests are not in package compose, because their simulations would starve the clusters that run beside it in real time.

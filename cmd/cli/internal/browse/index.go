@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/pagestyle"
+	"github.com/capsize-dev/capsize/internal/text/pagestyle"
 )
 
 //go:embed pages.html

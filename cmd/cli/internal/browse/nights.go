@@ -17,8 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // readNightFiles returns the last nightly run of a directory, and the runs and stored verdicts of all its nights.

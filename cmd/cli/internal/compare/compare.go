@@ -12,7 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // Options describes a comparison. The commands of its plans must have been admitted.

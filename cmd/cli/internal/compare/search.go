@@ -17,8 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/pin"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/host/pin"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

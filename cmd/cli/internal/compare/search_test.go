@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/pin"
+	"github.com/capsize-dev/capsize/internal/host/pin"
 )
 
 // searchOf returns the search of a product's setting.

@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // setup is one row of a comparison: a target, and the conditions under which it runs.

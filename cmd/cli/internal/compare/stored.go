@@ -9,7 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // AdjustableFlags may differ between the command of a stored comparison and a command that adds targets to it.

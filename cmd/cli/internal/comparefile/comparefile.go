@@ -21,7 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
 )
 
 // Schema is the name of the format.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Console is what the user sees, and how.

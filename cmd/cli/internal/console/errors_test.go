@@ -8,8 +8,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 func TestErrorsAreFoldedButCommandsAreNot(t *testing.T) {

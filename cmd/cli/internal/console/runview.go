@@ -12,7 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // runView puts the status of a run into a live view. Each phase gets a line that stays: on a terminal when it is over, and in a log

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 var marks = [...]string{Unsupported: "✗", Partial: "!", Full: "✓"}

@@ -3,7 +3,7 @@ package doctor
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Use says whether one of the things that people use capsize for works on this host.

@@ -20,8 +20,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/gorun"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // regression is a Go test that repeats a run. That of a program with parts of its own goes beside the main package,

@@ -17,9 +17,9 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/leftover"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 const modulePath = "github.com/capsize-dev/capsize"
@@ -156,7 +156,7 @@ func sampleSeeds(ctx context.Context, r *runner.Runner, s repro.KnownViolation) 
 	if err != nil {
 		return rate, err
 	}
-	out, err := leftover.TempDir("capsize-seeds-")
+	out, err := subprocess.TempDir("capsize-seeds-")
 	if err != nil {
 		return rate, err
 	}

@@ -21,10 +21,10 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/imagename"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/deploy/imagename"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/envfile"
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 )
 
 // workspace is what the container gets of the host. Each path is the same on both.

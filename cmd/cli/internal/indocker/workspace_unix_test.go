@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/projectdir"
+	"github.com/capsize-dev/capsize/internal/host/projectdir"
 )
 
 func TestTheContainerGetsTheProjectAndTheNamedPaths(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/memory"
+	"github.com/capsize-dev/capsize/internal/host/memory"
 )
 
 // ErrExceeded means that a check was abandoned for lack of memory, so its verdict is unknown.

@@ -20,8 +20,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/coverage"
-	"github.com/capsize-dev/capsize/internal/modcache"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
+	"github.com/capsize-dev/capsize/internal/host/modcache"
 )
 
 const (

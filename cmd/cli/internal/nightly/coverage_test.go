@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/coverage"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
 )
 
 func TestAMergeCountsTheCoverageOfARepeatedRunOnce(t *testing.T) {

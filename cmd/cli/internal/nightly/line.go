@@ -16,10 +16,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/runcount"
-	"github.com/capsize-dev/capsize/internal/warnings"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // runLine returns the line of the history for a run.
@@ -79,7 +79,7 @@ func warningsIn(dir string) (templates []string) {
 	logs, _ := fs.Glob(nodes, "*/*.log") // the pattern is valid
 	for _, name := range logs {
 		if log, err := nodes.Open(name); err == nil {
-			templates = warnings.Append(templates, log)
+			templates = crash.AppendWarnings(templates, log)
 			_ = log.Close()
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/filelock"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
 )
 
 // lock keeps other processes from using the directory of a file, until unlock is called or this process exits.

@@ -16,7 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
 )
 
 // Merge combines the directories of the shards of a nightly run in out, and returns what they found together.

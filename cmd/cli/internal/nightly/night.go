@@ -23,8 +23,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/outdir"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // FailOnNew is the [Options].FailOn of a night that is red only for new failures.

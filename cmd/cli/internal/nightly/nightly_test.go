@@ -9,8 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 func TestMain(m *testing.M) { runnertest.Main(m) }

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/plankey"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Naming names settings by their keys, for someone who uses a plan file.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 func TestSettingsAreNamedAsInAPlan(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/plankey"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/coverage"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // pollInterval is how often a waiting pool checks whether there is another job, and enough free memory for it.

@@ -14,9 +14,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/filelock"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/host/filelock"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // Entry is one run in the list of ls.

@@ -12,8 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/leftover"
+	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // zipPrefix begins the names of the folders where runs are unpacked.
@@ -38,7 +38,7 @@ func (l *Library) FolderOf(out, ref string) (store.Folder, error) {
 		return folder, nil
 	}
 
-	dir, err := leftover.TempDir(zipPrefix)
+	dir, err := subprocess.TempDir(zipPrefix)
 	if err != nil {
 		return store.Folder{}, fmt.Errorf("cannot create a temporary directory to extract %s: %w", ref, err)
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // BisectPlan looks for a violation in the runs of "run --runs". Unlike "repro --bisect", it needs no recorded run, so its

@@ -10,11 +10,11 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/runcount"
-	"github.com/capsize-dev/capsize/internal/shell"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // recurrence counts what runs have shown.

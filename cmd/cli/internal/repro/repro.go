@@ -17,9 +17,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/investigate"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // Repeater repeats runs, and prints what they showed. All fields are required.

@@ -12,9 +12,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/depends"
-	"github.com/capsize-dev/capsize/internal/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/depends"
+	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // chooseSeeds decides whether the recorded seed is repeated, or others are searched. Whatever has changed, the seed comes first if there is a

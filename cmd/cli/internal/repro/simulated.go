@@ -16,11 +16,11 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/gcpercent"
-	"github.com/capsize-dev/capsize/internal/investigate"
-	"github.com/capsize-dev/capsize/internal/outdir"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // SimulatedRun is a stored run that can be replayed exactly, either from its plan or by the Go test that created it.
@@ -137,7 +137,7 @@ func (rp *Repeater) Investigate(ctx context.Context, run SimulatedRun, request i
 	if _, err := rp.Runner.Prepare(ctx, run.plan); err != nil {
 		return response, err
 	}
-	gcpercent.ManyShortHistories()
+	memory.TuneGCForManyShortHistories()
 	if request.Dir, err = filepath.Abs(run.Folder.Dir); err != nil {
 		return response, err
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Violations returns what went wrong in a run, beginning with its headline. The faults are left out: they are those of the plan.

@@ -11,9 +11,9 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/coverage"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/gcpercent"
+	"github.com/capsize-dev/capsize/internal/debug/coverage"
+	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // BatchOptions configures a batch.
@@ -66,7 +66,7 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 
 // Simulate performs a job in virtual time without displaying it.
 func (r *Runner) Simulate(ctx context.Context, job pool.Job, out string) pool.Result {
-	gcpercent.ManyShortHistories()
+	memory.TuneGCForManyShortHistories()
 	job.OnPhase = nil // the phases of a simulation say nothing about real time
 
 	var res harness.Results

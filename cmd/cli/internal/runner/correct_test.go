@@ -17,8 +17,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Display shows the user what a runner is doing.

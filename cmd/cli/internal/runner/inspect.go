@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/starterplan"
+	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
 )
 
 // inspect returns the plan of a Compose project with what its servers say about themselves, and tells the user. A command inspects each

@@ -8,9 +8,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/buildscript"
-	"github.com/capsize-dev/capsize/internal/git"
-	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/deploy/buildscript"
+	"github.com/capsize-dev/capsize/internal/host/git"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
 )
 
 // project is the directory in which the user tests their own server.

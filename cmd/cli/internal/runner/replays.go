@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // maxJournalReplays is the number of a plan's runs after which a batch starts no more that are replayed with an ordered journal. A search

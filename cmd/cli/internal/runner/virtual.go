@@ -10,7 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/compose"
+	"github.com/capsize-dev/capsize/internal/deploy/compose"
 )
 
 // RecordVirtual records the simulation whose plan it reads, in the process that [Resolved.VirtualChild] describes. Nothing may happen

@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/starterplan"
+	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
 )
 
 // starterOf returns nil unless the project of a plan without requests has an application. It starts the project only if that is trusted.

@@ -10,10 +10,10 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/gorun"
-	"github.com/capsize-dev/capsize/internal/project"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // FromCompose writes the plan for a Compose file, with the keys that flags have set. If service is not "", clients connect to that service

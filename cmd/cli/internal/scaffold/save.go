@@ -16,8 +16,8 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/plankey"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // planHead begins a new plan.

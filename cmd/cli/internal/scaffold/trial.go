@@ -12,8 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/leftover"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // tryPlan makes a short run of a plan. If the plan names neither a runtime nor an image, it gets simulation, unless the run works only with
@@ -39,7 +39,7 @@ func (pr Project) tryPlan(ctx context.Context, p plans.Plan) (plans.Plan, error)
 
 // trial runs a plan briefly and without faults, and prints the result if the run has reached a verdict.
 func (pr Project) trial(ctx context.Context, p plans.Plan) error {
-	out, err := leftover.TempDir("capsize-trial-")
+	out, err := subprocess.TempDir("capsize-trial-")
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/outdir"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // The contents of the output directory.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Idleness says which faults tested nothing.

@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Assessment is the state of an [record.Application] at the end of a period without a fault. An application can be neither healthy nor failed:

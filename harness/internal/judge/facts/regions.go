@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/regions"
+	"github.com/capsize-dev/capsize/internal/contract/regions"
 )
 
 // RegionMembers returns the nodes of each region.

@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // FirstFailing returns the first shortfall in which an operation failed. In the others the workload made no suitable call.

@@ -8,8 +8,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // UnsimulatedEvents returns the events of some kinds. If several nodes did the same thing, only the first event remains, and its text names

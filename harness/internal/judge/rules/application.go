@@ -5,8 +5,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // This file has what limits the test of an application.

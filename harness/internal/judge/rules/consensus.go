@@ -7,8 +7,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // This file is about what nodes report of their replicated log. Clients may never notice these bugs, if the run ends before one of them

@@ -7,8 +7,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // This file is about an application whose reads are behind its writes for a while, because of a cache, a replica or a worker.

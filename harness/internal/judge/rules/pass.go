@@ -8,8 +8,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Pass is what one rule sees of a record. The rule must not change any of it, and reports through the methods.

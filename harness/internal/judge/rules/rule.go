@@ -13,8 +13,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Rule is one reason to hide, report, excuse, doubt or remark on something.

@@ -2,7 +2,7 @@ package rules_test
 
 import (
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
 // simulation returns a simulated run of a datastore.

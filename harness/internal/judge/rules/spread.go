@@ -10,9 +10,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // This file is about how the failure of each service of an application affects its requests.

@@ -14,8 +14,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/runcount"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of

@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // The runs of one setting share a machine with other runs, and their median latencies often differ by a factor of two. One setting

@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/correctness"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/stats"
+	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // Search accounts for the simulated swarm runs of one target of a comparison. The seed of each run is in exactly one of its lists.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 )
 
 // InvariantOf returns the check whose failure is a finding, or nil.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/runcount"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
 )
 
 // Offer is some lines for a plan, and what they do.

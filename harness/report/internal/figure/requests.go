@@ -9,7 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // RequestsPicture replaces the [ClientsPicture] for an application, most of whose workers are idle. It has a line for each request on each

@@ -8,7 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/why"
 )
 
 // Sequence is a sequence diagram. Each node is a vertical lane, and time runs downwards in rows. The rows are not to scale, since steps are

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/nodelog"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // How many log lines a diagram shows.

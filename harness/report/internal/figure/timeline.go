@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/operror"
+	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // TimelineRow is a step of a counterexample: when, what, and for how long. The terminal and the page show the same rows.

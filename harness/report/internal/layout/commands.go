@@ -4,8 +4,8 @@ import (
 	"regexp"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // Program returns how the user runs this program. A program with parts of its own is not called capsize, and `go run` leaves

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
 )
 
 // Add appends a test case, and counts its outcome.

@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/pagestyle"
+	"github.com/capsize-dev/capsize/internal/text/pagestyle"
 )
 
 // shared has the templates that several pages use, and all scripts. The scripts are in one place because all pages have the same

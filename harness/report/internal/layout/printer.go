@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Printer collects the output line by line.

@@ -11,7 +11,7 @@ import (
 	shop "github.com/capsize-dev/capsize/harness/internal/impact/impacttest"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 func TestTheGridFitsOnAScreen(t *testing.T) {

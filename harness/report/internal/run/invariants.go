@@ -7,7 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/invariant"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 )
 
 // isInvariantReason reports whether a check has made the verdict unknown. The reason then has the only advice that fits.

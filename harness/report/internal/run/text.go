@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // printer writes the reports of one run for the terminal.

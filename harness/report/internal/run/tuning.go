@@ -7,8 +7,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/replay"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // tuningOf describes each tuning parameter of a run: "election=200ms (election timeout)". Runs of earlier releases did

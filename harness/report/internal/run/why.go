@@ -7,8 +7,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/prose"
-	"github.com/capsize-dev/capsize/internal/why"
+	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // whySection is the part of the page that shows what capsize why has found.

@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/faultset"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
 )
 
 // acceptIntroduction comes before the result of [acceptLines].

@@ -13,9 +13,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/cmdline"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // addCommands gives a failure the commands that repeat, shrink and bisect it. dir is the nightly directory.

@@ -10,9 +10,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/cause"
-	"github.com/capsize-dev/capsize/internal/faultname"
-	"github.com/capsize-dev/capsize/internal/prose"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // newsCard is what has changed in a target. Its first failure is the worst.

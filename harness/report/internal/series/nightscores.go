@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // NightScoreboard writes a Markdown page of the published bugs that a night's plans list, and of how well they were found.

@@ -11,10 +11,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/faultset"
-	"github.com/capsize-dev/capsize/internal/remedy"
-	"github.com/capsize-dev/capsize/internal/runcount"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
+	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Run is one of [Runs].

@@ -14,7 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/reporttest"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
-	"github.com/capsize-dev/capsize/internal/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 func TestRuns(t *testing.T) {

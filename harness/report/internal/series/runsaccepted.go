@@ -11,9 +11,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/crash"
-	"github.com/capsize-dev/capsize/internal/exitcode"
-	"github.com/capsize-dev/capsize/internal/faultset"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
+	"github.com/capsize-dev/capsize/internal/series/faultset"
+	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // occurrence counts the runs with one outcome that one key of the plan accepts, or none.

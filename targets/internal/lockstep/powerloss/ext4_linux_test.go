@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/testtier"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/internal/ext4test"
 )
 

@@ -7,7 +7,7 @@ import (
 	"runtime"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // Check returns why this machine cannot supervise programs.

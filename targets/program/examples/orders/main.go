@@ -1,4 +1,4 @@
-// Orders is a small HTTP service that keeps lists of orders in Redis. It is the example for roles:
+// Command orders is a small HTTP service that keeps lists of orders in Redis. It is the example for roles:
 //
 //	roles:
 //	  db:  {run: redis-server --protected-mode no --appendonly yes, port: 6379}

@@ -1,4 +1,4 @@
-// Shop is a small HTTP service that stores orders in PostgreSQL. It is the example for a built-in target as a role; plan.yaml tests
+// Command shop is a small HTTP service that stores orders in PostgreSQL. It is the example for a built-in target as a role; plan.yaml tests
 // whether it loses orders when Patroni fails over.
 //
 // It takes the database from DATABASE_URL, and has no planted bug. Whether orders are lost depends on the database's replication.

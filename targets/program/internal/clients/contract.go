@@ -2,7 +2,7 @@ package clients
 
 import (
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

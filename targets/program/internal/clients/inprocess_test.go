@@ -13,7 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 	"github.com/capsize-dev/capsize/targets/internal/simnet"
 	"github.com/capsize-dev/capsize/targets/nodes"

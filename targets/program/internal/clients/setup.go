@@ -10,8 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/replay"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"

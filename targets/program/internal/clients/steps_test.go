@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 

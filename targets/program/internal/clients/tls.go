@@ -12,7 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/inputfile"
+	"github.com/capsize-dev/capsize/internal/host/inputfile"
 )
 
 // readTLS reads the files of the plan's "tls".

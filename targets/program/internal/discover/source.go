@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/gorun"
+	"github.com/capsize-dev/capsize/internal/host/gorun"
 )
 
 // Source is what the source of a Go server suggests. Nothing in it is certain.

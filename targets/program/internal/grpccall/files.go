@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/inputfile"
+	"github.com/capsize-dev/capsize/internal/host/inputfile"
 )
 
 // ReadFiles reads .proto files and descriptor sets, with all that they import. An import is looked for beside the named file, in the

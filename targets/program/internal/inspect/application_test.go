@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 func TestHowLongAServiceOfAnApplicationIsAwaited(t *testing.T) {

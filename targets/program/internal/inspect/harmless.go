@@ -1,7 +1,7 @@
 package inspect
 
 import (
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // Listener is where a member to which no clients connect serves the other members.

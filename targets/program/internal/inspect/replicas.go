@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // source returns the host from which a server says that it replicates, or "".

@@ -7,7 +7,7 @@ import (
 	"maps"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/deploy/bridge"
 )
 
 // Client sends requests to one node, one at a time, and never retries them.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/deploy/bridge"
 )
 
 func newTestNetwork() *Network {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/bridge"
-	"github.com/capsize-dev/capsize/internal/remedy"
+	"github.com/capsize-dev/capsize/internal/deploy/bridge"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // maxUnrequested is how many more messages than requests the clients may receive.

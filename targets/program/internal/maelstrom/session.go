@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/bridge"
+	"github.com/capsize-dev/capsize/internal/deploy/bridge"
 )
 
 // redialInterval is the pause between attempts to connect to a node that is down.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/shell"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // argumentBreak separates arguments while a command is expanded. Neither an argument nor an environment variable can contain it, so

@@ -10,8 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/envfile"
-	"github.com/capsize-dev/capsize/internal/placeholdernames"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -162,7 +162,7 @@ func checkBraces(text string, strict bool) error {
 		_, set := envfile.Lookup(inner)
 		nearList := !slices.Contains(lists, word) && !spacedStart.MatchString("{"+word+":") && harness.DidYouMean(word, lists) != ""
 		switch {
-		case whole[0] == '$', inner == "" && (!strict || slices.Contains(placeholdernames.Plain, word)):
+		case whole[0] == '$', inner == "" && (!strict || slices.Contains(plankey.PlainPlaceholders, word)):
 		case word == "env" && inner != "" && !set:
 			return advice.Refuse("cannot expand %s: the environment variable is not set", whole).Try("export " + inner + "=VALUE")
 		case inner == "", slices.Contains(misspelled, word), nearList && aboutNodes.MatchString(inner):

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/project"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 func TestABuildRefersToTheImageOfItsBaseForTheSamePlatform(t *testing.T) {

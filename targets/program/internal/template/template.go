@@ -18,7 +18,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/envfile"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
 // Protocol is the name of a protocol that templates can be written for.

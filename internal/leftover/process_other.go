@@ -1,8 +1,0 @@
-//go:build !linux
-
-package leftover
-
-import "os/exec"
-
-// EndWithParent does nothing on this system.
-func EndWithParent(*exec.Cmd) {}
