@@ -52,4 +52,3 @@ func (c Cause) IsWeak() bool { return causes[c.Rank()].isWeak }
 
 // Phrase describes the cause, as in "an undecided check".
 func (c Cause) Phrase() string { return causes[c.Rank()].phrase }
-
