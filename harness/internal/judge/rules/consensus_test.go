@@ -34,7 +34,7 @@ var _ = register(
 	},
 	example{
 		rule: "reports-of-damaged-node", fired: "valid", missed: "invalid",
-		says: "did not count: removed on n3",
+		says: `did not count: "removed" on n3`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.damage("n3")
@@ -44,7 +44,7 @@ var _ = register(
 	},
 	example{
 		rule: "reports-after-wipe", fired: "valid", missed: "invalid",
-		says: "did not count: removed on n1",
+		says: `did not count: "removed" on n1`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.wipe("n2", "n3")

@@ -10,7 +10,7 @@ const (
 var _ = register(
 	example{
 		rule: "refusal-to-start", fired: "valid", missed: "invalid",
-		says: "did not count: crashed on n1",
+		says: `did not count: "crashed" on n1`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.crash("n1", -sec).Log = pick(fires, "no peer is reachable", panicLog)
@@ -19,7 +19,7 @@ var _ = register(
 	},
 	example{
 		rule: "failure-of-damaged-node", fired: "valid", missed: "invalid",
-		says: "did not count: crashed on n3",
+		says: `did not count: "crashed" on n3`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.damage("n3")
@@ -29,7 +29,7 @@ var _ = register(
 	},
 	example{
 		rule: "assertion-on-io-error", fired: "valid", missed: "invalid",
-		says: "did not count: crashed on n3",
+		says: `did not count: "crashed" on n3`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.inject("eio", history.Effects{FailsDisks: true}, "n3")
@@ -39,7 +39,7 @@ var _ = register(
 	},
 	example{
 		rule: "failure-of-starved-node", fired: "valid", missed: "invalid",
-		says: "did not count: crashed on n3",
+		says: `did not count: "crashed" on n3`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.inject("full", history.Effects{FillsDisks: true}, "n3")

@@ -25,7 +25,7 @@ var _ = register(
 	},
 	example{
 		rule: "failure-on-full-disk", fired: "unknown", missed: "invalid",
-		says: "did not count: crashed on n1",
+		says: `did not count: "crashed" on n1`,
 		build: func(fires bool) *run {
 			r := datastore()
 			r.crash("n1", 10*sec)
