@@ -37,7 +37,7 @@ type Loaded struct {
 	*project.Project
 	Files []string // as they were merged
 	// Ignored has the services of each harmless key, which capsize does not honour.
-	Ignored KeyUsers
+	Ignored map[string][]string
 	// Unhonoured has the services of each key that capsize ignores although it can change how the system behaves. A note names them.
 	Unhonoured KeyUsers
 	// Notes are sentences about other differences from what Compose would start.

@@ -31,7 +31,7 @@ type converter struct {
 
 func newConverter(parsed *types.Project, repo repository, files []string, unhonoured KeyUsers) *converter {
 	return &converter{
-		Loaded: &Loaded{Project: &project.Project{Name: parsed.Name}, Files: files, Ignored: KeyUsers{}, Unhonoured: unhonoured},
+		Loaded: &Loaded{Project: &project.Project{Name: parsed.Name}, Files: files, Ignored: map[string][]string{}, Unhonoured: unhonoured},
 		parsed: parsed,
 		repo:   repo,
 		builds: buildsByImage(parsed),

@@ -75,7 +75,7 @@ func (c *converter) checkKeys() {
 	for _, k.service = range slices.Sorted(maps.Keys(c.parsed.Jobs)) {
 		triggers := c.parsed.Jobs[k.service].Triggers
 		k.noteIf(triggers != nil && len(triggers.Schedule) > 0, "jobs.triggers.schedule")
-		c.Ignored.add("jobs", k.service)
+		c.ignore("jobs", k.service)
 	}
 }
 
@@ -159,7 +159,7 @@ func (k *keyCheck) visit(path string, value any) {
 	switch {
 	case value == nil, isMapping && len(fields) == 0, slices.Contains(honouredKeys, path):
 	case slices.Contains(harmlessKeys, path):
-		k.Ignored.add(key, k.service)
+		k.ignore(key, k.service)
 	case isList:
 		for _, item := range items {
 			k.visit(path, item)
@@ -197,3 +197,5 @@ func (u KeyUsers) String() string {
 	}
 	return strings.Join(texts, ", ")
 }
+
+func (c *converter) ignore(key, service string) { KeyUsers(c.Ignored).add(key, service) }

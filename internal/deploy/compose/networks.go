@@ -69,7 +69,7 @@ func (c *converter) resolverOf(s types.ServiceConfig) project.Resolver {
 		if err == nil && server != engineResolver && (server.IsLoopback() || c.isStaticAddress(text)) {
 			resolver.Servers = append(resolver.Servers, server)
 		} else {
-			c.Ignored.add("dns", s.Name)
+			c.ignore("dns", s.Name)
 		}
 	}
 	return resolver
