@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
@@ -16,12 +17,16 @@ var (
 	fullText = report.TextOptions{Program: "capsize", Full: true}
 )
 
-// maxCheckMS is far below a check's time limit, at which its result would depend on the speed of the host.
-const maxCheckMS = 60_000
+// Checkers give some of their steps only a hundredth of the budget, after which a result depends on the speed of the host. A check that ends
+// within maxCheckMS has reached none of those limits.
+const (
+	checkBudget = 2 * time.Hour
+	maxCheckMS  = 60_000
+)
 
 // judge returns the results for a record, without what depends on the speed of the host.
 func judge(ctx context.Context, s subject) harness.Results {
-	res := harness.Judge(ctx, s.rec, s.checker, harness.Budget{})
+	res := harness.Judge(ctx, s.rec, s.checker, harness.Budget{Time: checkBudget})
 	res.Dir = s.dir
 	for i := range res.Checks {
 		if res.Checks[i].DurationMS > maxCheckMS {

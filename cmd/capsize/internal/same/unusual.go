@@ -3,9 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"path/filepath"
-	"runtime"
-	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -65,23 +62,6 @@ func withLedger(account func(ledger *harness.Ledger, op int)) func(subject) harn
 	}
 }
 
-func withFailingPower(s subject) harness.Results {
-	res := withVerdict(s, func(verdict *harness.Verdict, _ history.History) {
-		verdict.Plant = func(int) []harness.Violation { panic("cannot plant a violation") }
-	})
-
-	// The results quote the place of the panic, and the two builds have their source in different directories.
-	_, file, _, _ := runtime.Caller(0)
-	withoutDir := strings.NewReplacer(file, filepath.Base(file)).Replace
-	res.Reason = withoutDir(res.Reason)
-	res.Inconclusive = withoutDir(res.Inconclusive)
-	res.Unmeasured = withoutDir(res.Unmeasured)
-	for i, note := range res.Notes {
-		res.Notes[i] = withoutDir(note)
-	}
-	return res
-}
-
 // decideOnlyWeaker imitates a checker that gives up on its own guarantee, but verifies the weaker one that is promised.
 func decideOnlyWeaker(s subject) harness.Results {
 	s.rec.Info.Promises = []harness.Guarantee{harness.Durable}
@@ -120,3 +100,13 @@ func (buggyTarget) About() harness.About {
 		{Title: "the bug that was found", Page: "https://example.com/bugs/1", FixedIn: "1.3.0", Signature: harness.Signature{Anomalies: anomalies}},
 	}}
 }
+
+func withFailingPower(s subject) harness.Results {
+	return withVerdict(s, func(verdict *harness.Verdict, _ history.History) { verdict.Plant = failToPlant })
+}
+
+// The results quote the place of this panic. The two builds have their source in different directories, so the directive gives it a fixed
+// place. It must remain the last declaration of the file.
+//
+//line /same/plant.go:1
+func failToPlant(int) []harness.Violation { panic("cannot plant a violation") }
