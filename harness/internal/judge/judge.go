@@ -2,7 +2,7 @@
 //
 // [Judge] applies the stages in this order:
 //
-//  1. The rules of the stage Screen set aside evidence that proves nothing.
+//  1. The rules of the stage Screen set aside inconclusive evidence.
 //  2. The checker examines the workload's history (check.go). The rules with OfHistory report its anomalies, and excuse them.
 //  3. Availability is measured, for which the findings say which responses were wrong.
 //  4. The other rules of the stages Detect and Excuse report and excuse crashes, failures to recover and failed requirements.

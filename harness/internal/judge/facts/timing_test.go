@@ -17,7 +17,7 @@ func TestOnlyARealRunBlamesTheHost(t *testing.T) {
 	}
 }
 
-// A machine with too much to do stands still many times, which is one thing to know.
+// An overloaded host stalls many times, which needs only one note.
 func TestStandingStillOftenIsOneNote(t *testing.T) {
 	still := func(at, length time.Duration) record.Event {
 		return record.Event{Kind: record.Stalled, At: at, For: length}

@@ -43,7 +43,7 @@ type Stage uint8
 
 // The stages, in their order. The checker runs after Screen, and the verdict is decided after Require.
 const (
-	Screen  Stage = iota + 1 // sets aside evidence that proves nothing
+	Screen  Stage = iota + 1 // sets aside inconclusive evidence
 	Detect                   // reports findings
 	Excuse                   // says why a finding does not count against the system
 	Require                  // checks that the run could have found a violation
