@@ -27,7 +27,7 @@ func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.
 		if unread := saidBy(t, "unread-without-retry", Recorded{Info: RunInfo{Schema: RunSchema}, History: h}); len(unread) != wantUnread {
 			t.Errorf("after %d of 2 elements, %d keys are unread without retries", dequeued, len(unread))
 		}
-		if unread := facts.UnreadKeys(facts.Record{History: h}); len(unread) != 1 {
+		if unread := facts.Of(facts.Record{History: h}).Unread(); len(unread) != 1 {
 			t.Errorf("after %d of 2 elements, %d keys are unread", dequeued, len(unread))
 		}
 	}

@@ -43,7 +43,7 @@ func (r *run) retryUnread(ctx context.Context, reads retriable) error {
 			return err
 		}
 		rec := facts.Record{Info: r.info, History: h}
-		unread := slices.Concat(facts.UnreadKeys(rec), facts.UndrainedQueues(rec))
+		unread := slices.Concat(facts.Of(rec).Unread(), facts.UndrainedQueues(rec))
 		if len(facts.WithoutDamagedNodes(rec).Info.ServingNodes()) == 0 || len(unread) == 0 && !r.info.FinalCutShort {
 			return nil
 		}

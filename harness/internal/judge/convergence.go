@@ -28,10 +28,10 @@ func (c *checked) addConvergence(ctx context.Context, rec facts.Record, checker 
 // time to agree.
 func checkConvergence(ctx context.Context, rec facts.Record, checker consistency.Checker, budget consistency.Budget) (record.Check, consistency.Verdict) {
 	c := consistency.Convergence(checker)
-	if rec.Info.Schema != "" && rec.Info.Status != "done" {
+	if rec.IsRun() && rec.Info.Status != "done" {
 		return record.Check{Name: c.Name(), Guarantee: consistency.Converges, Reason: "the run ended before the nodes had time to converge"}, consistency.Verdict{}
 	}
-	if rec.Info.Schema != "" && facts.LacksReplicas(rec.Info, checker) {
+	if rec.IsRun() && facts.LacksReplicas(rec.Info, checker) {
 		single, offers := c.(interface{ OnOneNode() consistency.Checker })
 		isEnough := rec.Info.Application != nil || facts.IsOneDurableNode(rec.Info)
 		if !offers || !isEnough {

@@ -105,7 +105,7 @@ func JudgePrefix(ctx context.Context, rec facts.Record, checker consistency.Chec
 	return Preview{
 		HasAnomaly:     len(findings) > 0,
 		MayBeTolerated: rec.Info.Application != nil && len(j.facts.Info.Promises) > 0,
-		IsViolated:     Decide(j.caseOf(s, findings)).Verdict == consistency.Invalid,
+		IsViolated:     Decide(j.caseOf(s, findings, nil)).Verdict == consistency.Invalid, // no doubt outweighs a violation
 	}
 }
 
@@ -182,11 +182,11 @@ func (j *session) measurePower(s rules.State) consistency.Power {
 }
 
 // caseOf returns the input of the decision.
-func (j *session) caseOf(s rules.State, findings []record.Finding) Case {
+func (j *session) caseOf(s rules.State, findings []record.Finding, doubts []Doubt) Case {
 	info := &j.facts.Info
 	return Case{
 		Target: info.Target, ByDefault: j.byDefault, Standard: s.Standard, Checks: s.Checks, Findings: findings, Accounting: s.Accounting,
-		Error: info.Error, Doubts: accountOf(s).Doubts, UnreliableTiming: s.Metrics.UnreliableTiming, WasCanceled: j.ctx.Err() != nil,
+		Error: info.Error, Doubts: doubts, UnreliableTiming: s.Metrics.UnreliableTiming, WasCanceled: j.ctx.Err() != nil,
 	}
 }
 
@@ -194,11 +194,12 @@ func (j *session) caseOf(s rules.State, findings []record.Finding) Case {
 func (j *session) decide(s rules.State) Judgement {
 	rec := j.facts.Record
 	findings, unconfirmed := s.Ranked(rec)
-	decision := Decide(j.caseOf(s, findings))
+	beforeRemarks := accountOf(s)
+	decision := Decide(j.caseOf(s, findings, beforeRemarks.Doubts))
 
 	s.Outcome = rules.Outcome{
 		Verdict: decision.Verdict, Inconclusive: decision.Inconclusive, Confirmed: findings,
-		Unsimulated:   j.unsimulated(len(unconfirmed) > 0, accountOf(s).Coverage),
+		Unsimulated:   j.unsimulated(len(unconfirmed) > 0, beforeRemarks.Coverage),
 		JournalReplay: facts.JournalReplayOf(rec, findings),
 	}
 	if decision.Verdict == consistency.Valid && len(j.facts.EventsOf(record.NodeThreaded)) > 0 {

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness/record"
@@ -15,7 +16,7 @@ type Facts struct {
 	Exposures func() []Exposure // by position among the strikes
 	// Intact is the record without the damaged nodes: see [WithoutDamagedNodes].
 	Intact func() Record
-	// Unanswered has the keys whose final reads have all failed.
+	// Unanswered has the keys that may have acknowledged writes, and whose final reads have all failed.
 	Unanswered func() []*KeyReads
 	Idle       func() Idleness
 	UnderLoad  func() UnderLoad
@@ -38,8 +39,13 @@ func Of(rec Record) *Facts {
 // Damage returns the faults that corrupted files.
 func (f *Facts) Damage() Damage { return DamageIn(f.History.Strikes) }
 
-// Unread is [UnreadKeys].
-func (f *Facts) Unread() []*KeyReads { return withoutRateLimited(f.Unanswered(), f.Info) }
+// Unread is Unanswered without the keys whose last read an application's rate limit rejected. Such a key is not unreadable.
+func (f *Facts) Unread() []*KeyReads {
+	isLimited := func(k *KeyReads) bool {
+		return f.Info.Application != nil && k.LastFailure != nil && k.LastFailure.RateLimited
+	}
+	return slices.DeleteFunc(slices.Clone(f.Unanswered()), isLimited)
+}
 
 // EventsOf returns the events of one kind.
 func (f *Facts) EventsOf(kind record.EventKind) []record.Event {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -156,21 +155,8 @@ func writtenKeys(h history.History) map[string]bool {
 	return written
 }
 
-// UnreadKeys returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to have no
-// acknowledged write, because nothing can be missing from them.
-func UnreadKeys(rec Record) []*KeyReads {
-	return withoutRateLimited(keysWithoutResponse(rec), rec.Info)
-}
-
-// withoutRateLimited leaves out the keys whose last read was rejected by an application's rate limit. Such a key is not unreadable.
-func withoutRateLimited(keys []*KeyReads, info record.RunInfo) []*KeyReads {
-	isLimited := func(k *KeyReads) bool {
-		return info.Application != nil && k.LastFailure != nil && k.LastFailure.RateLimited
-	}
-	return slices.DeleteFunc(slices.Clone(keys), isLimited)
-}
-
-// keysWithoutResponse is [UnreadKeys] with the rate-limited keys.
+// keysWithoutResponse returns the keys whose final reads have failed on all nodes without damage. It leaves out those that are known to
+// have no acknowledged write, because nothing can be missing from them.
 func keysWithoutResponse(rec Record) []*KeyReads {
 	unread := slices.DeleteFunc(FinalKeys(WithoutDamagedNodes(rec), 0), (*KeyReads).WasRead)
 	if len(unread) == 0 {

@@ -137,7 +137,7 @@ var unreadWithoutRetry = &Rule{
 	},
 }
 
-// unreadWithoutRetries is [facts.UnreadKeys] for final reads that were made only once. Concurrent dequeues often abort each other, so a failure
+// unreadWithoutRetries is [facts.Facts.Unread] for final reads that were made only once. Concurrent dequeues often abort each other, so a failure
 // says nothing about a queue that has also responded, or from which nothing is missing.
 func unreadWithoutRetries(rec *facts.Facts) []*facts.KeyReads {
 	unread := rec.Unread()
