@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
@@ -23,6 +24,7 @@ var update = flag.Bool("update", false, "regenerate the tables on the datastores
 const pages = "../docs/datastores"
 
 func TestManualHasAPageForEachDatastore(t *testing.T) {
+	testtier.Checkout(t, "..")
 	index := table{{"datastore", "`speaks`", "port"}}
 	for _, d := range builtin.Datastores() {
 		page := checkPage(t, path.Join(pages, d.Name+".md"), "targets/"+d.Name, describe(d))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 const referencePage = "../../../docs/verdict-reference.md"
@@ -18,6 +19,7 @@ var updateReference = flag.Bool("update", false, "regenerate the rules in the ma
 var generatedRules = regexp.MustCompile(`(?s)<!-- generated: rules of the stage (\w+) -->\n.*?<!-- end -->`)
 
 func TestManualListsEveryRule(t *testing.T) {
+	testtier.Checkout(t, "../../..")
 	page, err := os.ReadFile(referencePage)
 	if err != nil {
 		t.Fatal(err)

@@ -29,8 +29,10 @@ const (
 	galleryDir     = "results/gallery/"
 )
 
-// outsideModule has the directories of recorded results and of pictures, each of which has a go.mod.
-var outsideModule = []string{galleryDir, "cmd/cli/testdata/released/", "cmd/capsize/internal/same/testdata/", "docs/evidence/", "docs/pictures/"}
+// outsideModule has the directories of recorded results, of test applications and of the manual, each of which has a go.mod.
+var outsideModule = []string{
+	galleryDir, "cmd/cli/testdata/released/", "cmd/capsize/internal/same/testdata/", "cmd/capsize/internal/applications/testdata/go/", "docs/",
+}
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.
 var compiledMagics = []string{"\x7fELF", "\xcf\xfa\xed\xfe", "\xce\xfa\xed\xfe", "\xca\xfe\xba\xbe", "MZ", "\x00asm", "!<arch>\n"}

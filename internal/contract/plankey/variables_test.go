@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func TestTheManualListsTheHarmlessVariables(t *testing.T) {
+	testtier.Checkout(t, "../../..")
 	page, err := os.ReadFile("../../../docs/plans.md")
 	if err != nil {
 		t.Fatal(err)

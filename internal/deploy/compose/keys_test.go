@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func refusalOf(t *testing.T, text string) string {
@@ -87,6 +88,7 @@ networks: {default: {driver: bridge, ipam: {driver: default}}}
 }
 
 func TestTheManualListsEveryHarmlessKey(t *testing.T) {
+	testtier.Checkout(t, "../../..")
 	manual, err := os.ReadFile("../../../docs/compose-reference.md")
 	if err != nil {
 		t.Fatal(err)

@@ -56,6 +56,7 @@ func blocks(t *testing.T, page, language string) []string {
 }
 
 func TestTheGuideLeadsFromNoPlanToAFixedBug(t *testing.T) {
+	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
 	shown := strings.Split("\n"+strings.Join(blocks(t, guide, "console"), ""), "\n$ ")[1:]
 	if len(shown) != len(guideSteps) {
@@ -79,6 +80,7 @@ func TestTheGuideLeadsFromNoPlanToAFixedBug(t *testing.T) {
 }
 
 func TestThePagesQuoteTheExample(t *testing.T) {
+	testtier.Checkout(t, root)
 	for _, quote := range []struct{ page, language, source string }{
 		{guide, "yaml", example + "/plan.yaml"},
 		{guide, "python", example + "/app/worker.py"},

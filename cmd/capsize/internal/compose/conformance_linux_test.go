@@ -78,6 +78,7 @@ var intended = []difference{
 }
 
 func TestTheManualHasTheIntendedDifferences(t *testing.T) {
+	testtier.Checkout(t, root)
 	manual := capsizetest.ReadFile(t, root+"/docs/compose-reference.md")
 	for _, d := range intended {
 		if !strings.Contains(manual, "\n| "+d.topic+" |") {

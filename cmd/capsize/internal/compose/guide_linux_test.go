@@ -13,6 +13,7 @@ import (
 const root = "../../../.."
 
 func TestTheGuideLeadsFromALostWriteToAFixedFile(t *testing.T) {
+	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
 	w := newWorkspace(t, root+"/targets/program/examples/compose", "redis")
 	t.Parallel()

@@ -44,6 +44,7 @@ func newClone(t *testing.T) string {
 }
 
 func TestTutorial(t *testing.T) {
+	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
 	nativetest.Need(testtier.System(t), "bash", "go", "sed")
 	followTutorial(t, "")
@@ -51,6 +52,7 @@ func TestTutorial(t *testing.T) {
 
 // TestTutorialThroughDocker makes the two changes that the tutorial describes for a machine without Linux.
 func TestTutorialThroughDocker(t *testing.T) {
+	testtier.Checkout(t, root)
 	containerstest.Need(testtier.Nightly(t))
 	followTutorial(t, `export CAPSIZE_IN_DOCKER=1; go() { capsize -- go "$@"; }; `)
 }

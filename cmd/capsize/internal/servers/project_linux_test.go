@@ -86,6 +86,7 @@ func (p project) typed(line string, exit int, says ...string) string {
 // example returns the block of a page of the manual that has a text.
 func example(t *testing.T, page, text string) string {
 	t.Helper()
+	testtier.Checkout(t, root)
 	for _, block := range regexp.MustCompile("(?s)```\\w+\n(.*?)\n```").FindAllStringSubmatch(capsizetest.ReadFile(t, root+"/docs/"+page), -1) {
 		if strings.Contains(block[1], text) {
 			return block[1]

@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 var update = flag.Bool("update", false, "regenerate the tables in the manual")
@@ -50,6 +52,7 @@ func TestEachValueHasOneRowWithAReason(t *testing.T) {
 }
 
 func TestTheManualListsTheTable(t *testing.T) {
+	testtier.Checkout(t, "../../../../..")
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
