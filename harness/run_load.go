@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/responses"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -366,6 +367,10 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	number := w.begin(op, deadline)
 
 	ctx, cancel := context.WithDeadline(l.values, deadline)
+	var summary *responses.Summary
+	if l.gate != nil {
+		ctx, summary = responses.Collect(ctx)
+	}
 	result, err := l.invoke(ctx, w, client, call)
 	cancel()
 	if !w.end(number) {
@@ -379,6 +384,11 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 		op.Malformed = errors.Is(err, ErrMalformed) && !errors.Is(err, remedy.ErrLacksRule)
 		op.RateLimited = errors.Is(err, ErrRateLimited)
 		op.Pending = errors.Is(err, ErrPending)
+	}
+	if summary != nil {
+		op.Form = l.secrets.Redact(string(summary.Form))
+		op.Rejected = summary.IsRejection
+		op.MatchedAtOnce = summary.MatchedAtOnce
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)

@@ -189,6 +189,12 @@ func (d *decoder) rare(field byte, op *Op) problem {
 		return d.bool(&op.RateLimited)
 	case 'W':
 		return d.bool(&op.Pending)
+	case 'J':
+		return d.bool(&op.Rejected)
+	case 'O':
+		return d.bool(&op.MatchedAtOnce)
+	case 'M':
+		return d.name(&op.Form)
 	}
 	d.seen |= seenField
 	return d.skip(0)
@@ -232,6 +238,12 @@ func fieldOf(name []byte) byte {
 		return 'L'
 	case "work-pending":
 		return 'W'
+	case "request-rejected":
+		return 'J'
+	case "matched-at-once":
+		return 'O'
+	case "response-form":
+		return 'M'
 	}
 	return 0
 }

@@ -151,6 +151,12 @@ func (d *records) setRare(r *record, name string, v any) {
 		r.RateLimited = v == true
 	case "work-pending":
 		r.Pending = v == true
+	case "request-rejected":
+		r.Rejected = v == true
+	case "matched-at-once":
+		r.MatchedAtOnce = v == true
+	case "response-form":
+		r.Form = textOf(v)
 	case "unmet":
 		r.ConditionFailed = v == true
 	default:

@@ -155,6 +155,9 @@ func (b *Builder) Add(op Op) error {
 		p.Malformed = op.Malformed
 		p.RateLimited = op.RateLimited
 		p.Pending = op.Pending
+		p.Rejected = op.Rejected
+		p.MatchedAtOnce = op.MatchedAtOnce
+		p.Form = op.Form
 	}
 	b.next, b.last = op.Index+1, op.Time
 	b.history.Lines++

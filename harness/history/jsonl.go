@@ -157,5 +157,6 @@ func (p *Pair) finish() Op {
 		Index: p.End, Time: p.Return, Process: p.Process, Type: p.Outcome, F: p.F, Key: p.Key, Value: p.Output,
 		Node: p.Node, Error: p.Error, Revision: p.Revision, Hung: p.Hung, ConditionFailed: p.ConditionFailed, Aborted: p.Aborted,
 		Abandoned: p.Abandoned, Malformed: p.Malformed, RateLimited: p.RateLimited, Pending: p.Pending,
+		Rejected: p.Rejected, MatchedAtOnce: p.MatchedAtOnce, Form: p.Form,
 	}
 }

@@ -66,6 +66,9 @@ type Op struct {
 	Malformed       bool          // on a fail or an info: the system reported success, but Error quotes a result that cannot be parsed
 	RateLimited     bool          // on a fail: the system rejected the call because of a rate limit
 	Pending         bool          // on a fail or an info: the system kept responding, but did not finish the work in time
+	Rejected        bool          // on a fail or an info: an application refused the call with a status that blames the request
+	MatchedAtOnce   bool          // on an ok: the call waits for an application's background work, and did not have to wait
+	Form            string        // on an ok: the shape of an application's responses, such as their statuses and top-level fields
 }
 
 // Answered reports whether the system served the call, even if it said no.
@@ -93,6 +96,8 @@ type Pair struct {
 	Malformed       bool
 	RateLimited     bool
 	Pending         bool
+	Rejected        bool
+	MatchedAtOnce   bool
 	Routed          bool   // Node is only where the client ran; set it with [History.WithRouting], and read [Pair.Endpoint]
 	Declared        Access // overrides what F suggests; set it with [History.WithAccesses], and read [Pair.Access]
 	F               string
@@ -103,6 +108,7 @@ type Pair struct {
 	Return          time.Duration // of the completion's line; meaningless where End is -1
 	Due             time.Duration // when the call was due; equal to Call if that was not recorded
 	Revision        int64
+	Form            string
 }
 
 // InLoad reports whether the operation belongs to the load, and not to the test of recovery or the final reads. Only those count in metrics.

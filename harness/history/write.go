@@ -93,6 +93,13 @@ func appendEDN(dst []byte, op Op) []byte {
 	if op.Pending {
 		dst = append(dst, ", :work-pending true"...)
 	}
+	if op.Rejected {
+		dst = append(dst, ", :request-rejected true"...)
+	}
+	if op.MatchedAtOnce {
+		dst = append(dst, ", :matched-at-once true"...)
+	}
+	dst = appendText(dst, ", :response-form ", op.Form)
 	return append(dst, '}', '\n')
 }
 

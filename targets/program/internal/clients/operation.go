@@ -57,6 +57,7 @@ func (c *templateCarrier) carry(ctx context.Context, what call) (result []byte, 
 			c.addID(o.values, what.Key)
 		}
 		result, err = o.perform(ctx, described)
+		o.reportResponses(ctx, described, err)
 		return err
 	})
 	return result, err
@@ -107,6 +108,7 @@ type operation struct {
 
 	idempotentWrites int    // so far
 	isDeferred       bool   // a write got 202, and no request has waited for it
+	hasWaited        bool   // a poll has shown that the work was not done yet
 	id               string // that the server has assigned
 }
 

@@ -43,6 +43,7 @@ func (o *operation) poll(ctx context.Context, t *template.Template) (template.Re
 			interval = maxPollInterval
 		case hasResponded && !response.BlamesServer() && !response.DeniesAccess():
 			unfinished = fmt.Errorf("%w: %w", harness.ErrPending, err)
+			o.hasWaited = true
 		case !hasResponded && ctx.Err() != nil && unfinished != nil && time.Since(began) < max(maxPollInterval, 2*slowest):
 			o.last = earlier // the timeout has only interrupted this poll
 		default:
