@@ -218,8 +218,14 @@ var unquotedRequest = regexp.MustCompile(`(?m)^[ \t]*` +
 // requestInBraces matches an unquoted placeholder in calls that are written in YAML's flow style.
 var requestInBraces = regexp.MustCompile(`calls: +\{[^'"\n]*\{`)
 
+// foldedRequests matches a key whose requests take several lines, without the "|" that keeps YAML from parsing them.
+var foldedRequests = regexp.MustCompile(`(?m)^ *([\w.-]+):\s+[A-Z]+ /.*\n +(?:until +)?[A-Z]+ /`)
+
 // syntaxAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
 func syntaxAdvice(text []byte) string {
+	if call := foldedRequests.FindSubmatch(text); call != nil {
+		return fmt.Sprintf(`write "%s: |" with one request on each line below it`, call[1])
+	}
 	switch request := unquotedRequest.FindSubmatch(text); {
 	case request != nil:
 		return fmt.Sprintf("put the value in single quotes: %s: '%s'", request[1], bytes.ReplaceAll(request[2], []byte("'"), []byte("''")))
