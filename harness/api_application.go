@@ -13,7 +13,7 @@ type RequestClient interface {
 }
 
 // ErrRateLimited is wrapped by the error of a client if the system rejected the call because of a rate limit. It includes [ErrNotApplied],
-// and counts neither as a success nor as an outage.
+// and counts neither as a success nor as an outage while a fault is active.
 var ErrRateLimited = fmt.Errorf("%w: rate limited", ErrNotApplied)
 
 // ErrPending is wrapped by the error of a client if the system accepted the call and kept responding, but did not finish the work in time.

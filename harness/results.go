@@ -3,6 +3,7 @@ package harness
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -115,6 +116,9 @@ type Results struct {
 	LongOutage *LongOutage `json:"long_outage,omitempty"`
 	// JournalReplay is set if a finding followed a simulated power loss.
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
+	// ControlLength is set if the verdict about an [Application] relies on its baseline, because the run has no control. It is how long the
+	// same load must run without faults to show whether they were the cause.
+	ControlLength time.Duration `json:"control_length_ns,omitempty"`
 	// Divergence is that of [RunInfo].
 	Divergence string `json:"divergence,omitempty"`
 	// Spread is nil unless the target is an [Application].

@@ -61,6 +61,9 @@ func (res *Results) setMeasurements(j judge.Judgement) {
 	res.Latency = f.Counts().Latency
 	res.NeverInjected = f.Idle().NeverInjected
 	res.Spread = f.Spread().Grid
+	if f.HasOnlyBaseline() {
+		res.ControlLength = f.ControlLength()
+	}
 	res.Regions = facts.RegionResults(f.Record)
 	res.Upgrades = facts.Upgrades(f.Record)
 	res.Reached = facts.PlacesReached(f.Events)

@@ -170,3 +170,32 @@ func (r *run) quoteSubstitutes() substitute.Observer {
 		})
 	}
 }
+
+// endOfLog returns the part of a node's log that is most likely to say why it does not work, or "".
+func (r *run) endOfLog(ctx context.Context, node string) string {
+	logs, hasLogs := r.cluster.(Logs)
+	if !hasLogs {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, logSearchTimeout)
+	defer cancel()
+	log, _ := contain.Call(ctx, callGrace, func(ctx context.Context) (string, error) { return readEnd(logs.Logs(ctx, node)) })
+	return nodelog.Redact(Excerpt(log), r.secrets.Redact)
+}
+
+// readEnd reads and closes a log, of which it keeps only the end.
+func readEnd(log io.ReadCloser, err error) (string, error) {
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = log.Close() }()
+
+	const keptBytes = 16 << 10
+	var end []byte
+	for chunk := make([]byte, keptBytes); err == nil; {
+		var n int
+		n, err = log.Read(chunk)
+		end = append(end[max(0, len(end)-keptBytes):], chunk[:n]...)
+	}
+	return string(end), nil
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/internal/host/filelock"
@@ -184,6 +185,8 @@ type run struct {
 	watcher  *watcher
 	caught   atomic.Bool // the load was stopped at a violation
 	found    atomic.Bool // see Status.Found
+	// hasRestarted is true if a restart policy has started a service again after an error during the load.
+	hasRestarted atomic.Bool
 
 	loading    atomic.Pointer[activeLoad] // nil before the load
 	shouldStop func() bool                // see recording.Options; may be nil
@@ -335,7 +338,8 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	if err != nil || ctx.Err() != nil || recorder.Err() != nil {
 		return err
 	}
-	if end, finalReads := replay.EndsLoad(); end && !finalReads { // the experiment is only about the load
+	control, _ := replay.ControlOrder()
+	if end, finalReads := replay.EndsLoad(); end && !finalReads || control != 0 { // the experiment is only about the load
 		return nil
 	}
 	if r.info.UnderLoad.Relieved > 0 && !r.isServing { // it has had its time
@@ -391,8 +395,12 @@ func (r *run) readFinally(ctx context.Context, final Generator) error {
 // runLoad runs the workers and the faults concurrently until the time limit, or until paced faults have finished. Then no new call is made and
 // no new fault is injected; active faults are healed while the last calls wait for their responses. See also [run.extendLoad].
 func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *load) error {
+	if control, until := replay.ControlOrder(); control == replay.WithoutFaults {
+		r.schedule = nil
+		r.test.TimeLimit = until
+	}
 	r.watcher.phase(PhaseLoad, "", r.test.TimeLimit)
-	loading, cancel := context.WithTimeout(ctx, r.test.TimeLimit)
+	loading, cancel := context.WithTimeout(ctx, r.loadLimit())
 	defer cancel()
 	r.loading.Store(&activeLoad{loading, cancel})
 	healed := make(chan struct{})
@@ -408,6 +416,8 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 		}
 		defer func() { _ = recorded.Close() }()
 		monitor := r.newLoadMonitor(load, recorded)
+		defer monitor.store()
+		defer monitor.traffic.watch(ctx)()
 		r.lanes.pacer = monitor
 		load.extend = func() { monitor.extend(ctx, healed) }
 	case r.isPaced():
@@ -452,6 +462,23 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	group.Wait()
 	r.info.StoppedAtViolation = r.caught.Load()
 	return nil
+}
+
+// loadLimit returns the time limit, unless that is meant to leave room for a whole round of paced faults. Each wait of such a round has
+// its own timeout.
+func (r *run) loadLimit() time.Duration {
+	isUnpaced := func(s Strike) bool { return !s.Paced }
+	if len(r.schedule) != 1 || len(r.schedule[0]) == 0 || slices.ContainsFunc(r.schedule[0], isUnpaced) {
+		return r.test.TimeLimit
+	}
+	var round time.Duration
+	for _, s := range r.schedule[0] {
+		round += s.For + pacing.RoundAllowance
+	}
+	if round > r.test.TimeLimit {
+		return r.test.TimeLimit
+	}
+	return facts.Never
 }
 
 // healErrors returns the errors of failed heals. After one, the cluster is not in a state for final reads.

@@ -5,13 +5,16 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
@@ -28,13 +31,16 @@ const (
 
 // loadMonitor is the [pacer] of an [Application]. It also tests the recovery from the last fault of any schedule.
 type loadMonitor struct {
-	run  *run
-	load *load
+	run     *run
+	load    *load
+	traffic *trafficMeter
 
 	isAlwaysBehind atomic.Bool // the application had a backlog before the first fault
+	hasGivenUp     atomic.Bool // it has had its time under load, and has not recovered
 
-	mu       sync.Mutex // guards the follower and the history that it returns
+	mu       sync.Mutex // guards the fields below, and the history that the follower returns
 	follower *history.Follower
+	unready  *record.UnreadyMember
 }
 
 // newLoadMonitor prepares the load of an application. recorded is the file of the history.
@@ -50,30 +56,50 @@ func (r *run) newLoadMonitor(l *load, recorded *os.File) *loadMonitor {
 			w.isReader = false // reads keep arriving anyway, and a reader could get all of a node's calls
 		}
 	}
-	return &loadMonitor{run: r, load: l, follower: history.Follow(recorded, recorded.Name())}
+	return &loadMonitor{run: r, load: l, traffic: r.newTrafficMeter(l.origin), follower: history.Follow(recorded, recorded.Name())}
+}
+
+// store adds to the record what the monitor has observed beside the history. The load must have ended.
+func (m *loadMonitor) store() {
+	test := &m.run.info.UnderLoad
+	test.Unready = m.unready
+	m.examine(func(rec facts.Record) {
+		baseline := rec.Between(0, min(latency.FirstFault(rec.History), pacing.Baseline))
+		if steady := baseline.SteadyLinks(); len(steady) > 0 {
+			test.Traffic = &recovery.Links{All: steady}
+		}
+	})
 }
 
 func (m *loadMonitor) now() time.Duration { return time.Since(m.load.origin) }
 
-// assess returns the state of the application in the period from a time until now.
-func (m *loadMonitor) assess(from time.Duration) facts.Assessment {
+// examine calls a function with the record so far. The function must keep none of its operations.
+func (m *loadMonitor) examine(look func(facts.Record)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := m.now()
 	// The end of the run reports a history that cannot be written or read. Until then, the application does not seem to recover.
 	_ = m.load.recorder.Flush()
-	h, _ := m.follower.Read()
-	return facts.Assess(h.Pairs, recovery.Between(h.Pairs, from, now), &m.run.info)
+	rec := facts.Record{Info: m.run.info}
+	rec.History, _ = m.follower.Read()
+	rec.History.Strikes = m.run.lanes.snapshot()
+	rec.Info.UnderLoad.Traffic = m.traffic.snapshot()
+	look(rec)
 }
 
-// awaitHealth waits until the application works, or until a timeout that counts from the beginning of the period.
-func (m *loadMonitor) awaitHealth(ctx context.Context, from, timeout time.Duration) facts.Assessment {
-	for {
-		a := m.assess(from)
-		if a.IsHealthy() || a.Period.Length() >= timeout || !Wait(ctx, monitorInterval) {
-			return a
+// await waits until the period from a time until now meets a condition. It returns false if ctx ends first.
+func (m *loadMonitor) await(ctx context.Context, from time.Duration, isMet func(recovery.Period) bool) bool {
+	for isDone := false; ; {
+		now := m.now()
+		m.examine(func(rec facts.Record) { isDone = isMet(rec.Between(from, now)) })
+		if isDone || !Wait(ctx, monitorInterval) {
+			return isDone
 		}
 	}
+}
+
+func (m *loadMonitor) normAt(healed time.Duration) (norm recovery.Norm) {
+	m.examine(func(rec facts.Record) { norm = facts.NormAt(rec, healed) })
+	return norm
 }
 
 // lastHeal returns when the latest fault ended, or 0 if none has.
@@ -88,37 +114,120 @@ func (m *loadMonitor) lastHeal() (at time.Duration) {
 var errNotRecovered = errors.New("the application has not recovered")
 
 func (m *loadMonitor) awaitRest(ctx context.Context) error {
+	rest := pacing.Rest(AboutOf(m.run.test.Target).Failover)
 	healed := m.lastHeal()
+	if healed == 0 {
+		return m.awaitBaseline(ctx, rest)
+	}
+
+	// Even if no request notices that a service is back, its users need the time to reconnect.
+	err := m.awaitRecovery(ctx, healed, rest)
+	if err == nil && !m.isAlwaysBehind.Load() { // the grid would blame a backlog on the next fault
+		catchingUp, cancel := context.WithTimeout(ctx, backlogTimeout)
+		defer cancel()
+		m.await(catchingUp, healed, func(p recovery.Period) bool { return !p.HasBacklog() })
+	}
+	return err
+}
+
+// awaitBaseline waits until the application has shown how it works without faults.
+func (m *loadMonitor) awaitBaseline(ctx context.Context, rest time.Duration) error {
 	timeout := m.run.info.UnderLoad.Timeout
 	readiness, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	notReady := awaitReady(readiness, m.run.cluster)
-	if notReady == nil { // even if no request notices that a service is back, its users need the time to reconnect
-		Wait(ctx, max(pacing.Rest(AboutOf(m.run.test.Target).Failover), pacing.Baseline-m.now()))
+	if notReady == nil {
+		Wait(ctx, max(rest, pacing.Baseline-m.now()))
 	}
 
-	switch a := m.awaitHealth(ctx, healed, timeout); {
-	case ctx.Err() != nil:
+	works := false
+	hasEnded := m.await(ctx, 0, func(p recovery.Period) bool {
+		works = !slices.ContainsFunc(facts.Streams(&m.run.info), func(s recovery.Stream) bool { return !p.Serves(s) })
+		m.isAlwaysBehind.Store(p.HasBacklog())
+		return works || p.Length() >= timeout
+	})
+	switch {
+	case !hasEnded:
 		return ctx.Err()
-	case a.IsHealthy() && healed == 0:
-		m.isAlwaysBehind.Store(a.HasBacklog)
-	case a.IsHealthy():
-		m.awaitCatchUp(ctx, healed)
-	case healed == 0 || a.HasFailed():
+	case !works:
 		return errNotRecovered
 	}
 	return notReady
 }
 
-// awaitCatchUp lets a backlog drain, so that the grid does not blame it on the next fault.
-func (m *loadMonitor) awaitCatchUp(ctx context.Context, healed time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, backlogTimeout)
-	defer cancel()
-	for !m.isAlwaysBehind.Load() && m.assess(healed).HasBacklog {
-		if !Wait(ctx, monitorInterval) {
-			return
-		}
+// awaitRecovery keeps the load running while the application differs from how it was. It returns errNotRecovered if an outage lasts, or if
+// a member does not come back. After any other lasting difference, the remaining faults can still be tested.
+func (m *loadMonitor) awaitRecovery(ctx context.Context, healed, rest time.Duration) error {
+	test := m.run.info.UnderLoad
+	longest := facts.WaitUnderLoad(test)
+	began := m.now()
+	notReady := m.awaitMembers(ctx, max(healed+test.Timeout, began+pacing.LongOutage))
+	if isUnreadyMember(notReady) {
+		notReady = m.awaitMembers(ctx, m.now()+longest-test.Timeout)
 	}
+	if notReady == nil {
+		Wait(ctx, rest)
+	}
+
+	norm := m.normAt(healed)
+	hasOutage := false
+	hasEnded := m.await(ctx, healed, func(p recovery.Period) bool {
+		state := norm.Assess(p)
+		hasOutage = state.HasOutage()
+		switch {
+		case state.IsUsual, p.To-began >= longest+test.Timeout:
+			return true
+		case len(state.Lasting) > 0:
+			return p.Length() >= longest
+		}
+		return len(state.Open) == 0 && p.To-began >= test.Timeout // what remains is small, or comes and goes
+	})
+	switch {
+	case !hasEnded:
+		return ctx.Err()
+	case hasOutage || isUnreadyMember(notReady):
+		m.hasGivenUp.Store(true)
+		return errNotRecovered
+	}
+	return notReady
+}
+
+// unreadyMember is the error of a cluster whose node has not become ready.
+type unreadyMember interface {
+	error
+	UnreadyNode() string
+	Unwrap() error
+}
+
+func isUnreadyMember(err error) bool { return errors.As(err, new(unreadyMember)) }
+
+// awaitMembers waits until all members are ready, or until a time. It records a member that is not, and when that one is ready after all.
+func (m *loadMonitor) awaitMembers(ctx context.Context, deadline time.Duration) error {
+	readiness, cancel := context.WithTimeout(ctx, deadline-m.now())
+	defer cancel()
+	err := awaitReady(readiness, m.run.cluster)
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch member, isMember := errors.AsType[unreadyMember](err); {
+	case ctx.Err() != nil:
+	case isMember:
+		reason, _, _ := strings.Cut(member.Unwrap().Error(), "\n")
+		m.unready = &record.UnreadyMember{Node: member.UnreadyNode(), Reason: m.run.secrets.Redact(reason), At: m.now()}
+		m.unready.Log = m.run.endOfLog(ctx, member.UnreadyNode())
+	case err == nil && m.unready != nil && m.unready.ReadyAt == 0:
+		m.unready.ReadyAt = m.now()
+	}
+	return err
+}
+
+// awaitService waits until the application serves its requests as before. It returns false if it does not by a time.
+func (m *loadMonitor) awaitService(ctx context.Context, norm recovery.Norm, from, deadline time.Duration) (isServing bool) {
+	m.await(ctx, from, func(p recovery.Period) bool {
+		isServing = norm.Assess(p).IsServing
+		return isServing || p.To >= deadline
+	})
+	return isServing
 }
 
 // beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where only it can notice that
@@ -137,62 +246,9 @@ func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 		injected := m.now()
 		hasPeers := func(node string) bool { return len(m.run.info.Roles.Of(node).Nodes) > 1 }
 		if slices.ContainsFunc(injection.Nodes, hasPeers) && Wait(ctx, pacing.LongOutage+pacing.Observation) {
-			m.awaitHealth(ctx, injected, facts.Never)
+			m.awaitService(ctx, m.normAt(injected), injected, facts.Never)
 			return
 		}
 		<-ctx.Done()
-	}
-}
-
-// conclude keeps the load running until the application has recovered from the last fault. If it does not, two experiments find out why.
-// The first takes the load away. If that helps, the second restores it, because a rate that is simply too high is no failure to recover.
-func (m *loadMonitor) conclude(ctx context.Context) {
-	r := m.run
-	test := &r.info.UnderLoad
-	healed := m.lastHeal()
-	r.isServing = true
-	if healed == 0 || m.assess(healed).IsHealthy() {
-		return
-	}
-	defer func() { r.info.ExtendedUntil = m.now() }()
-
-	r.watcher.phase(PhaseHeal, "waiting for the application to recover under load", 0)
-	a := m.awaitHealth(ctx, healed, test.Timeout)
-	if ctx.Err() != nil || !a.HasFailed() {
-		return
-	}
-
-	r.watcher.phase(PhaseHeal, "no recovery under load; testing without the load", facts.ReliefTimeout(*test))
-	test.Relieved = a.Period.To
-	m.load.gate.setRelieved(true)
-	r.isServing = m.awaitHealth(ctx, test.Relieved, facts.ReliefTimeout(*test)).IsHealthy()
-	if !r.isServing {
-		return
-	}
-
-	r.watcher.phase(PhaseHeal, "recovered; testing the same load without a fault", test.Timeout)
-	test.Resumed = m.now()
-	m.load.gate.setRelieved(false)
-	Wait(ctx, test.Timeout)
-}
-
-// extend is [load].extend for an application. healed is closed when no fault is active.
-func (m *loadMonitor) extend(ctx context.Context, healed <-chan struct{}) {
-	r := m.run
-	if r.caught.Load() || ctx.Err() != nil || m.load.recorder.Err() != nil {
-		return
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(r.lost, cancel)()
-
-	end := m.now()
-	<-healed
-	r.info.LoadEnd = end
-	if healErrors(r.lanes.snapshot()) == nil {
-		m.conclude(ctx)
-	}
-	if m.load.successes != nil && r.info.UnderLoad.Relieved == 0 {
-		r.extendLoad(ctx, m.load, healed)
 	}
 }

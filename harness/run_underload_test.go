@@ -12,6 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/responses"
 )
 
 // modelApplication is an application of two replicas and a database, whose responses a function decides.
@@ -106,6 +108,15 @@ func failsIf(err error, applies func(modelRequest) bool) func(context.Context, m
 	}
 }
 
+func slowIf(applies func(modelRequest) bool) func(context.Context, modelRequest) error {
+	return func(ctx context.Context, r modelRequest) error {
+		if applies(r) {
+			Wait(ctx, sec)
+		}
+		return nil
+	}
+}
+
 func respondsAlways(context.Context, modelRequest) error { return nil }
 
 // queueAfterFault serves one request at a time, with a backlog from the first fault. cost says how long a request takes.
@@ -144,6 +155,8 @@ func TestRecoveryUnderLoad(t *testing.T) {
 		verdict Validity
 		finding string
 		says    string
+		// continues is true if the second fault is injected although the run is not valid.
+		continues bool
 	}{
 		"healthy":               {respond: respondsAlways, verdict: Valid},
 		"a backlog that drains": {respond: queueAfterFault(takes(30 * time.Millisecond)), verdict: Valid},
@@ -154,8 +167,37 @@ func TestRecoveryUnderLoad(t *testing.T) {
 			respond: failsIf(errModelDown, func(r modelRequest) bool { return r.at.Microseconds()%19 == 0 }), verdict: Valid,
 		},
 		"a rate limit": {
-			respond: failsIf(ErrRateLimited, func(r modelRequest) bool { return isLate(r) && r.F == "add" && r.at.Microseconds()%47 > 0 }),
+			respond: failsIf(ErrRateLimited, func(r modelRequest) bool { return r.F == "add" && r.at.Microseconds()%3 > 0 }),
 			verdict: Valid, says: "a rate limit rejected",
+		},
+		"a rate limit that begins with the fault": {
+			respond: failsIf(ErrRateLimited, func(r modelRequest) bool { return isLate(r) && r.F == "add" && r.at.Microseconds()%3 > 0 }),
+			verdict: Unknown, says: "run the control", continues: true,
+		},
+		"one request in eight fails": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.at.Microseconds()%8 == 0 }),
+			verdict: Invalid, finding: "no recovery", says: "recovered only in part",
+		},
+		"a slow timer": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.at < modelHeal+106*sec }),
+			verdict: Invalid, finding: "late recovery", says: "recovered only 1 min 44 s after", continues: true,
+		},
+		"a timer that outlasts the load": {
+			respond: failsIf(errModelDown, func(r modelRequest) bool { return isLate(r) && r.at < modelHeal+302*sec }),
+			verdict: Invalid, finding: "late recovery", says: "recovered only 5 min after",
+		},
+		"stays slow": {respond: slowIf(isLate), verdict: Invalid, finding: "lasting slowdown", says: "took about 1.0 s", continues: true},
+		"a cold cache": {
+			respond: slowIf(func(r modelRequest) bool { return isLate(r) && r.at < 100*sec }), verdict: Valid, says: "the recovery was complete only",
+		},
+		"a periodic job": {respond: slowIf(func(r modelRequest) bool { return r.at%(20*sec) > 12*sec }), verdict: Valid},
+		"another form": {
+			respond: func(ctx context.Context, r modelRequest) error {
+				form := map[bool]responses.Form{false: "200 object .data", true: "200 object .data? .errors error"}[isLate(r)]
+				responses.Report(ctx, responses.Summary{Form: form})
+				return nil
+			},
+			verdict: Invalid, finding: "changed responses", says: "{data (empty), errors} with an error instead of 200 {data}", continues: true,
 		},
 		"stays down": {respond: failsIf(errModelDown, isLate), verdict: Invalid, finding: "no recovery", says: "503"},
 		"one request on one node stays down": {
@@ -182,7 +224,7 @@ func TestRecoveryUnderLoad(t *testing.T) {
 			if res.NotMade > 0 {
 				t.Errorf("%d requests did not arrive", res.NotMade)
 			}
-			if second := res.Recorded.History.Strikes[1]; second.Struck() != (c.verdict == Valid) {
+			if second := res.Recorded.History.Strikes[1]; second.Struck() != (c.verdict == Valid || c.continues) {
 				t.Errorf("the second fault is %s", second.State)
 			}
 			if c.finding == "" {
@@ -243,6 +285,21 @@ func TestAScheduleKeepsItsTimesInAnApplication(t *testing.T) {
 	}
 }
 
+func TestSlowRecoveriesDoNotUseUpTheTimeOfARound(t *testing.T) {
+	const round = 2 * (12*sec + pacing.RoundAllowance)
+	for limit, wantsSecond := range map[time.Duration]bool{round: true, round - sec: false} {
+		test := modelTest(t, &modelApplication{respond: failsIf(errModelDown, func(r modelRequest) bool { return r.at > modelHeal && r.at < 76*sec })})
+		second := Strike{For: 12 * sec, Fault: fakeFault{node: "db"}, Paced: true, At: round + 5*sec}
+		test.Nemesis = []Nemesis{script{test.Nemesis[0].(script)[0], second}}
+		test.TimeLimit = limit
+
+		res, err := inBubble(t, test)
+		if err != nil || res.Recorded.History.Strikes[1].Struck() != wantsSecond {
+			t.Errorf("with a limit of %s, the second fault is %s; error %v", limit, res.Recorded.History.Strikes[1].State, err)
+		}
+	}
+}
+
 func TestAHealthyApplicationHasFewConnections(t *testing.T) {
 	test := modelTest(t, &modelApplication{respond: respondsAlways})
 	test.Nemesis = nil
@@ -257,36 +314,6 @@ func TestAHealthyApplicationHasFewConnections(t *testing.T) {
 	}
 	if len(processes) != 2 || res.Ops.OK < 199 || res.Ops.OK > 200 {
 		t.Errorf("%d clients made %d requests", len(processes), res.Ops.OK)
-	}
-}
-
-func TestAnExitThatTheRestartPolicyCuresIsANote(t *testing.T) {
-	for name, c := range map[string]struct {
-		change  func(*Recorded)
-		isCrash bool
-	}{
-		"while its dependency is down": {func(*Recorded) {}, false},
-		"while its dependency starts":  {func(r *Recorded) { r.Events[0].At = 23 * sec }, false},
-		"before the fault":             {func(r *Recorded) { r.Events[0].At = 5 * sec }, true},
-		"long after the fault":         {func(r *Recorded) { r.Events[0].At = 100 * sec }, true},
-		"without a policy":             {func(r *Recorded) { r.Events[0].WillRestart = false }, true},
-		"during a replica's fault":     {func(r *Recorded) { r.History.Strikes[0].Nodes = []string{"app2"} }, true},
-		"of the dependency itself":     {func(r *Recorded) { r.Events[0].Node = "db" }, true},
-		"if stays-up is required":      {func(r *Recorded) { r.Info.Require.Guarantees = []Guarantee{StaysUp} }, true},
-		"in a datastore":               {func(r *Recorded) { r.Info.Application = nil }, true},
-	} {
-		rec := Recorded{Events: []Event{{At: 12 * sec, Kind: NodeCrashed, Node: "app1", Text: "exit status 1", WillRestart: true}}}
-		rec.Info = RunInfo{Nodes: shopRoles.Nodes(), Roles: shopRoles, Application: &Application{Dependencies: []string{"db"}}}
-		rec.Info.UnderLoad.Timeout = time.Minute
-		rec.History.Strikes = []history.Strike{{Fault: "kill:db", State: history.Healed, Nodes: []string{"db"}, Began: 10 * sec, End: 20 * sec}}
-		c.change(&rec)
-
-		res := judged(t, rec)
-		// The record has no operations, so its fault cannot take effect.
-		notes := slices.DeleteFunc(res.Notes, func(note string) bool { return strings.HasPrefix(note, "a fault never took effect") })
-		if found := res.Findings; (len(found) == 1) != c.isCrash || len(found)+len(notes) != 1 {
-			t.Errorf("an exit %s: findings %+v, notes %q", name, found, notes)
-		}
 	}
 }
 

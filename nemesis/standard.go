@@ -199,9 +199,9 @@ func (s Standard) ExpectedTime() time.Duration {
 	return total.Round(5 * time.Second)
 }
 
-// TimeLimit returns the default time limit, which leaves room for slow restarts. With this limit, the load ends after one round.
+// TimeLimit returns the default time limit. With this limit, the load ends after one round, however long the recoveries take.
 func (s Standard) TimeLimit() time.Duration {
-	const slowRecovery = 31 * time.Second // gives a limit that a user is unlikely to choose
+	const slowRecovery = pacing.RoundAllowance + pauseJitter // gives a limit that a user is unlikely to choose
 	total := 2 * (s.failover + s.startup)
 	for _, step := range s.round {
 		total += step.limit + slowRecovery

@@ -143,5 +143,6 @@ func (p Plan) withObservedTimes(res harness.Results) Plan {
 		}
 		end = max(end, line.At+line.For)
 	}
+	p.TimeLimit = max(p.TimeLimit, end+pacing.MinRest) // paced faults may have outlasted it
 	return p.until(end + pacing.MinRest)
 }

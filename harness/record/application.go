@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -83,7 +84,47 @@ type RecoveryUnderLoad struct {
 	Relieved time.Duration `json:"relieved_ns,omitempty"`
 	// Resumed is when the load resumed after that, to show whether the application can sustain it without a fault. It is 0 if it did not.
 	Resumed time.Duration `json:"resumed_ns,omitempty"`
+	// Unready is the member that never became ready after a heal, or else the first one that did so only after the Timeout.
+	Unready *UnreadyMember `json:"unready,omitempty"`
+	// Traffic has the links to and from dependencies that were in steady use before the first fault. Its type is not part of the API.
+	Traffic *recovery.Links `json:"traffic,omitempty"`
 }
+
+// UnreadyMember is a node of an [Application] that was not ready when the time for a recovery was over.
+type UnreadyMember struct {
+	Node   string `json:"node"`
+	Reason string `json:"reason"`
+	Log    string `json:"log,omitempty"` // its last lines
+	// At is when it was last seen not to be ready.
+	At time.Duration `json:"at_ns"`
+	// ReadyAt is when it was ready after all, or 0.
+	ReadyAt time.Duration `json:"ready_at_ns,omitempty"`
+}
+
+// Control is what a simulated [Application] did under the same load without faults.
+type Control struct {
+	// Until is when that load ended.
+	Until time.Duration `json:"until_ns"`
+	// Profiles describes the times in which the run itself differed from its baseline. The type of its elements is not part of the API.
+	Profiles []recovery.Profile `json:"profiles,omitempty"`
+	Crashes  []Event            `json:"crashes,omitempty"`
+	Unready  string             `json:"unready,omitempty"` // a node that was not ready at the end
+	// Error says why the control shows nothing, or is "".
+	Error string `json:"error,omitempty"`
+
+	// UnderFullLoad is the result of a second control, with the faults, for a run that recovered after its load had been relieved. It says
+	// whether the application recovered in the same time without that relief.
+	UnderFullLoad ControlOutcome `json:"under_full_load,omitempty"`
+}
+
+// ControlOutcome says whether an application recovered in a control. It is "" if that was not tested.
+type ControlOutcome string
+
+// The outcomes.
+const (
+	ControlRecovered    ControlOutcome = "recovered"
+	ControlNotRecovered ControlOutcome = "not-recovered"
+)
 
 // onlyService names the service of an application without roles.
 const onlyService = "server"

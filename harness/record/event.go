@@ -32,6 +32,8 @@ type Event struct {
 	InSync string `json:"in_sync,omitempty"`
 	// WillRestart is of NodeCrashed: a restart policy starts the process again.
 	WillRestart bool `json:"will_restart,omitempty"`
+	// IsClean is of NodeCrashed: the exit code was 0.
+	IsClean bool `json:"clean,omitempty"`
 	// AdviceParts is the advice in Text as data, if there is any. Its type is not part of the API.
 	AdviceParts *remedy.Text `json:"advice_parts,omitempty"`
 }

@@ -145,6 +145,8 @@ type RunInfo struct {
 	LongestRead int `json:"longest_read,omitempty"`
 	// UnderLoad is set for an Application whose load has begun.
 	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
+	// Control is set if the verdict about a simulated Application depended on how it behaves without faults.
+	Control *Control `json:"control,omitempty"`
 	// Invariants has an entry for each invariant of the target's harness.About.
 	Invariants []InvariantResult `json:"invariants,omitempty"`
 }

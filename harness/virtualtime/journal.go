@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
@@ -14,7 +15,7 @@ import (
 // replayJournal repeats a run with an ordered journal, and says what became of its finding. An interrupt skips the replay.
 func (l launcher) replayJournal(ctx context.Context, original harness.Results) harness.JournalReplay {
 	result := original.JournalReplay
-	again, err := l.judgeReplay(ctx, replay.Order{OrderedJournal: true})
+	again, err := l.judgeReplay(ctx, replay.Order{OrderedJournal: true}, original.Recorded.Info.Control)
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
@@ -25,8 +26,8 @@ func (l launcher) replayJournal(ctx context.Context, original harness.Results) h
 	return result
 }
 
-// judgeReplay checks a replay, and keeps none of its files.
-func (l launcher) judgeReplay(ctx context.Context, order replay.Order) (harness.Results, error) {
+// judgeReplay checks a replay, and keeps none of its files. It shares the control of its run.
+func (l launcher) judgeReplay(ctx context.Context, order replay.Order, control *record.Control) (harness.Results, error) {
 	dir, err := os.MkdirTemp("", "capsize-replay-")
 	if err != nil {
 		return harness.Results{}, err
@@ -37,6 +38,7 @@ func (l launcher) judgeReplay(ctx context.Context, order replay.Order) (harness.
 	if err != nil {
 		return harness.Results{}, err
 	}
+	recorded.Info.Control = control
 	return harness.Judge(ctx, recorded, l.test.Workload.Checker, l.test.Budget), nil
 }
 

@@ -52,6 +52,7 @@ const attempts = 50
 // Run records a test in another process and judges it here. Results and error are those of [harness.Run]. Test.Watch learns
 // only how much of the load was recorded, and when a repeat begins.
 // A run with a finding after a power loss is replayed once: see [harness.JournalReplay].
+// An application is simulated without faults if the verdict depends on that: see [harness.RunInfo].Control.
 // A violation of supervised programs is repeated once: see [harness.RunInfo].Divergence.
 func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, error) {
 	l, err := newLauncher(ctx, test, child)
@@ -73,6 +74,9 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 
 	failure := l.complete(ctx, &p)
 	p.Info.Started = began
+	if failure == nil && !p.Info.StoppedAtViolation {
+		p.Info.Control = l.runControls(ctx, p.Recorded)
+	}
 	if err := cmp.Or(l.folder.WriteJSON(store.RunFile, p.Info), l.saveDependencies(p)); err != nil {
 		// As in harness.Run, what was recorded is checked even on a full disk.
 		failure = settleStatus(context.WithoutCancel(ctx), &p.Info, errors.Join(failure, err))

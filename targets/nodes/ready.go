@@ -184,7 +184,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			if ports.elsewhere != nil {
 				why = ports.elsewhere
 			}
-			return withLog{fmt.Errorf("%s did not become ready in time: %w", n.name, why), n.logTails(ctx)}
+			return withLog{unreadyError{n.name, why}, n.logTails(ctx)}
 		}
 	}
 }

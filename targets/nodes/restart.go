@@ -75,6 +75,7 @@ func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Even
 		n.noteOnce("%s exited with code %d before it was ready, and was started again by its restart policy", n.name, e.Code)
 	default:
 		end.WillRestart = true
+		end.IsClean = e.Code == 0
 		n.cluster.env.Event(end)
 	}
 	if willRestart {

@@ -47,3 +47,17 @@ func (c *Cluster) awaitRejoined(ctx context.Context) {
 	c.unjoinedRoles.Store(c.role, nil)
 	c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, harness.HowLong(rejoinTimeout), progress.Latest())
 }
+
+// unreadyError is the error of a node that kept running, or kept being restarted, without becoming ready.
+type unreadyError struct {
+	node  string
+	cause error
+}
+
+func (e unreadyError) Error() string {
+	return e.node + " did not become ready in time: " + e.cause.Error()
+}
+func (e unreadyError) Unwrap() error { return e.cause }
+
+// UnreadyNode lets the harness tell a member that has not come back from a failure to find that out.
+func (e unreadyError) UnreadyNode() string { return e.node }

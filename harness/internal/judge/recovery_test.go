@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
@@ -48,12 +49,9 @@ func TestStalledWorkDoesNotExplainTheLossOfAnAppliedWrite(t *testing.T) {
 	}}
 	f := facts.Of(facts.Record{Info: record.RunInfo{Application: &record.Application{}}, History: h})
 	f.Info.UnderLoad.Relieved = time.Minute
-	var stalled facts.AssessedPeriod
+	stalled := facts.Setback{Differences: []recovery.Difference{{Aspect: recovery.NoWork, MissedWrites: 1}}}
 	stalled.To = time.Minute
-	stalled.After = &history.Strike{}
-	stalled.State = facts.Assess(nil, stalled.Period, &record.RunInfo{Kinds: []string{"add"}, Nodes: []string{"app1"}, Concurrency: 1})
-	stalled.State.StalledWrites = 1
-	f.UnderLoad = func() facts.UnderLoad { return facts.UnderLoad{Failed: []facts.AssessedPeriod{stalled}} }
+	f.UnderLoad = func() facts.UnderLoad { return facts.UnderLoad{Setbacks: []facts.Setback{stalled}} }
 
 	for write, want := range map[int]int{visible: 1, waiting: 0} {
 		loss := rules.Claim{Finding: record.Finding{Guarantee: consistency.Durable, Wrong: []int{write}}, Rule: ruleWithID(t, "anomaly")}

@@ -1,5 +1,7 @@
-// Package recovery decides from an application's operations whether it works. A run uses it to pace its faults, and the check applies it to
-// the same history, so the two agree.
+// Package recovery compares how an application behaves after a fault with how it behaved before. A run uses it to pace its faults, and the
+// judge applies it to the same history, so the two agree.
+//
+// A [Profile] describes a [Period] without a fault. A [Norm] has the profiles that count as usual, and finds each [Difference] from them.
 package recovery
 
 import (
@@ -12,101 +14,105 @@ import (
 )
 
 const (
-	// enoughSamples is how many operations show the state of a stream. One of them may fail, as happens in healthy applications too.
+	// enoughSamples is how many operations show whether a stream works at all.
 	enoughSamples = 5
 	// sparseWait is how long a period must last for fewer operations to suffice, because the rate is low or limited.
 	sparseWait = 10 * time.Second
 )
 
-// Stream is one kind of request to one node.
-type Stream struct{ Node, F string }
+// Stream is one kind of request to one node. The zero value stands for all requests.
+type Stream struct {
+	Node string `json:"node,omitempty"`
+	F    string `json:"f,omitempty"`
+}
+
+func (s Stream) has(op *history.Pair) bool { return s == Stream{} || op.Node == s.Node && op.F == s.F }
 
 // Period is a time without a fault.
 type Period struct {
 	From, To time.Duration
 	Ops      []history.Pair // those that were invoked in the period, in that order
+	Links    []Link         // with the traffic of the whole run
 }
 
 // Between returns the part of a history between two times.
 func Between(ops []history.Pair, from, to time.Duration) Period {
-	byCall := func(p history.Pair, at time.Duration) int { return cmp.Compare(p.Call, at) }
-	first, _ := slices.BinarySearchFunc(ops, from, byCall)
-	last, _ := slices.BinarySearchFunc(ops, to, byCall)
-	return Period{From: from, To: to, Ops: ops[first:max(first, last)]}
+	return Period{Ops: ops}.Between(from, to)
+}
+
+// Between returns a part of the period.
+func (p Period) Between(from, to time.Duration) Period {
+	byCall := func(op history.Pair, at time.Duration) int { return cmp.Compare(op.Call, at) }
+	first, _ := slices.BinarySearchFunc(p.Ops, from, byCall)
+	last, _ := slices.BinarySearchFunc(p.Ops, to, byCall)
+	return Period{From: from, To: to, Ops: p.Ops[first:max(first, last)], Links: p.Links}
 }
 
 // Length returns how long the period lasts.
 func (p Period) Length() time.Duration { return p.To - p.From }
 
 // Last returns the end of the period.
-func (p Period) Last(d time.Duration) Period { return Between(p.Ops, max(p.From, p.To-d), p.To) }
+func (p Period) Last(d time.Duration) Period { return p.Between(max(p.From, p.To-d), p.To) }
+
+// LastingTime is the longest that a difference must last in order to count.
+const LastingTime = time.Minute
+
+// Tail returns the end of the period, throughout which a lasting difference must show.
+func (p Period) Tail() Period { return p.Last(min(p.Length()/2, LastingTime)) }
 
 // Samples are completed operations, in the order of their invocations.
 type Samples []*history.Pair
 
-// Failures returns the operations that were not served.
-func (s Samples) Failures() Samples {
-	return slices.DeleteFunc(slices.Clone(s), (*history.Pair).Answered)
+// Where returns some of the samples.
+func (s Samples) Where(keep func(*history.Pair) bool) Samples {
+	return slices.DeleteFunc(slices.Clone(s), func(op *history.Pair) bool { return !keep(op) })
 }
 
-// Samples returns the operations of a stream, and whether it left out any because of a rate limit. They end before the first one that
-// outlasts the period, because quick successes would otherwise outnumber the requests that hang.
-func (p Period) Samples(s Stream) (samples Samples, isLimited bool) {
+// AreMostly reports whether more than half of the samples have a property.
+func (s Samples) AreMostly(has func(*history.Pair) bool) bool { return 2*len(s.Where(has)) > len(s) }
+
+// HasFailed reports whether an operation was not served.
+func HasFailed(op *history.Pair) bool { return !op.Answered() }
+
+// IsRejected reports whether the application refused an operation on purpose.
+func IsRejected(op *history.Pair) bool { return op.Rejected || op.RateLimited }
+
+// Samples returns the operations of a stream. They end before the first one that outlasts the period, because quick successes would
+// otherwise outnumber the requests that hang.
+func (p Period) Samples(s Stream) (samples Samples) {
 	for i := range p.Ops {
 		switch op := &p.Ops[i]; {
-		case op.Node != s.Node || op.F != s.F:
+		case !s.has(op):
 		case op.End < 0 || op.Return > p.To:
-			return samples, isLimited
-		case op.RateLimited:
-			isLimited = true
+			return samples
 		default:
 			samples = append(samples, op)
 		}
 	}
-	return samples, isLimited
-}
-
-// Serves reports whether a stream is known to work at the end of the period.
-func (p Period) Serves(s Stream) bool {
-	samples, isLimited := p.Samples(s)
-	if len(samples) < enoughSamples {
-		hasResponded := len(samples) > 0 || isLimited
-		return hasResponded && len(samples.Failures()) == 0 && p.Length() >= sparseWait
-	}
-
-	since := samples[len(samples)-1].Call - pacing.MinRest
-	if since < p.From && !isLimited {
-		return false
-	}
-	first := slices.IndexFunc(samples, func(op *history.Pair) bool { return op.Call >= since })
-	latest := samples[min(first, len(samples)-enoughSamples):]
-	return len(latest.Failures())*enoughSamples <= len(latest)
-}
-
-// Outage returns the samples of the second half of the period if they show that a stream does not work, and otherwise nil. That takes more
-// evidence than the opposite of [Period.Serves]: most of them must have failed.
-func (p Period) Outage(s Stream) Samples {
-	samples, _ := p.Last(p.Length() / 2).Samples(s)
-	failures := len(samples.Failures())
-	if 2*failures < enoughSamples || 2*failures <= len(samples) || p.Serves(s) {
-		return nil
-	}
 	return samples
 }
 
-// Works reports whether recent writes have become visible. It is also true if there has been nothing to see for a while.
-func (p Period) Works() bool {
-	work := WorkIn(p.Last(max(sparseWait, p.Length()/2)).Ops)
-	return len(work.Seen) > 0 || p.Length() >= sparseWait && WorkIn(p.Ops).Missed == 0
+func isUnlimited(op *history.Pair) bool { return !op.RateLimited }
+
+// Serves reports whether most of the latest requests of a stream succeeded, apart from those that a rate limit rejected. It is for a
+// period that has nothing to be compared with.
+func (p Period) Serves(s Stream) bool {
+	all := p.Samples(s)
+	samples := all.Where(isUnlimited)
+	if len(samples) < enoughSamples {
+		return len(all) > 0 && !slices.ContainsFunc(samples, HasFailed) && p.Length() >= sparseWait
+	}
+
+	since := all[len(all)-1].Call - pacing.MinRest
+	earlier := samples.Where(func(op *history.Pair) bool { return op.Call < since })
+	latest := samples[min(len(earlier), len(samples)-enoughSamples):]
+	return since >= p.From && latest.AreMostly((*history.Pair).Answered)
 }
 
-// StalledWrites returns how many writes of the second half of the period were missed, if they show that no work is done. Otherwise it is 0.
-func (p Period) StalledWrites() int {
-	work := WorkIn(p.Last(p.Length() / 2).Ops)
-	if len(work.Seen) > 0 || work.Missed < enoughSamples {
-		return 0
-	}
-	return work.Missed
+// Fails reports whether a stream is known not to work. That takes more evidence than the opposite of [Period.Serves].
+func (p Period) Fails(s Stream) bool {
+	samples := p.Tail().Samples(s).Where(isUnlimited)
+	return shareOf(samples, HasFailed).isMost() && !p.Serves(s)
 }
 
 // HasBacklog reports whether a request has been waiting for a second at the end of the period, or the writes of that second were all missed.

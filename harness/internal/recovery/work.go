@@ -2,6 +2,8 @@ package recovery
 
 import (
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 )
@@ -47,4 +49,27 @@ func returns(read *history.Pair, value int64) bool {
 	elements, _ := read.Output.([]int64)
 	single, isSingle := read.Output.(int64)
 	return isSingle && single == value || slices.Contains(elements, value)
+}
+
+// works reports whether recent writes have become visible. It is also true if there has been nothing to see for a while.
+func (p Period) works() bool {
+	work := WorkIn(p.Last(max(sparseWait, p.Tail().Length())).Ops)
+	return len(work.Seen) > 0 || p.Length() >= sparseWait && WorkIn(p.Ops).Missed == 0
+}
+
+// stalledWrites returns how many writes of the period were missed, if they show that no work is done. Otherwise it is 0.
+func (p Period) stalledWrites() int {
+	work := WorkIn(p.Ops)
+	if len(work.Seen) > 0 || work.Missed < enoughSamples {
+		return 0
+	}
+	return work.Missed
+}
+
+// workResumed returns when a read first showed a write of the period, to the second.
+func (p Period) workResumed() time.Duration {
+	seconds := sort.Search(int(p.Length()/time.Second), func(n int) bool {
+		return len(WorkIn(p.Between(p.From, p.From+time.Duration(n)*time.Second).Ops).Seen) > 0
+	})
+	return p.From + time.Duration(seconds)*time.Second
 }

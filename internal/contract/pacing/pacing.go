@@ -23,3 +23,7 @@ const (
 	// LongOutage exceeds the common timeouts of libraries, locks and health checks, most of which are up to 10 s.
 	LongOutage = 12 * time.Second
 )
+
+// RoundAllowance is the time for each recovery with which a time limit is meant to leave room for all of its paced faults. If recoveries
+// take longer, the load continues past such a limit.
+const RoundAllowance = 30 * time.Second

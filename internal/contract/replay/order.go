@@ -41,7 +41,20 @@ type Order struct {
 	// OrderedJournal gives the disks of simulated servers the journal of [JournalParameter]. Unlike that parameter, it leaves the input
 	// of the run as it is, so the history stays the same until a power loss.
 	OrderedJournal bool
+
+	// Control makes the replay of an application a control, whose load ends at ControlUntil. No step of the run follows that load.
+	Control      Control
+	ControlUntil time.Duration
 }
+
+// Control is the one thing that a replay changes in order to find out whether it was the cause of something.
+type Control uint8
+
+// The controls. The zero value is none.
+const (
+	WithoutFaults Control = iota + 1
+	WithoutRelief         // the load is not reduced if the application does not recover
+)
 
 // Bytes returns the content of [OrderFile]. Only the same executable can read it.
 func (o *Order) Bytes() []byte { return bytesOf(o) }
@@ -53,7 +66,7 @@ func bytesOf[T any](value *T) []byte {
 
 // ChangesRun reports whether the replay may have another history than the original run.
 func (o *Order) ChangesRun() bool {
-	return o.Future != 0 || o.Omit != Faults{} || o.Withhold != Stream{} || o.EndAt != 0 || o.OrderedJournal
+	return o.Future != 0 || o.Omit != Faults{} || o.Withhold != Stream{} || o.EndAt != 0 || o.OrderedJournal || o.Control != 0
 }
 
 // Name is the name of a node, padded with zeros.

@@ -113,3 +113,8 @@ func EndsLoad() (end, finalReads bool) {
 	now := look()
 	return order.EndAt != 0 && now >= order.EndAt, order.FinalReads
 }
+
+// ControlOrder returns which control the replay is, and when its load ends. It returns 0 for any other run.
+//
+//go:norace
+func ControlOrder() (control Control, until time.Duration) { return order.Control, order.ControlUntil }

@@ -33,7 +33,7 @@ func horizonAfter(rec harness.Recorded, at time.Duration) why.Horizon {
 
 // wholeRun returns the horizon that shortens nothing.
 func wholeRun(rec harness.Recorded) why.Horizon {
-	return why.Horizon{LoadEnd: max(rec.Info.TimeLimit, rec.Info.ExtendedUntil), FinalReads: true}
+	return why.Horizon{LoadEnd: max(rec.Info.TimeLimit, rec.Info.LoadEnd.Truncate(time.Second), rec.Info.ExtendedUntil), FinalReads: true}
 }
 
 // findHorizon finds out how early the experiments can end. A shorter replay is cheaper, and cannot fail because of a later fault.

@@ -157,6 +157,7 @@ func (s *session) messages() ([]messages.Message, error) {
 func (s *session) findings(ctx context.Context, rec harness.Recorded) harness.Results {
 	options := harness.CheckOptionsOf(ctx)
 	options.SkipPower = true
+	rec.Info.Control = s.stored.Info.Control // without faults, every replay is the same run
 	return harness.Judge(options.With(ctx), rec, s.Test.Workload.Checker, s.Test.Budget)
 }
 

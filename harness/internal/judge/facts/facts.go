@@ -32,7 +32,7 @@ func Of(rec Record) *Facts {
 	f.Unanswered = sync.OnceValue(func() []*KeyReads { return keysWithoutResponse(rec) })
 	f.Idle = sync.OnceValue(f.idleness)
 	f.UnderLoad = sync.OnceValue(func() UnderLoad { return underLoadOf(rec) })
-	f.Spread = sync.OnceValue(func() Spread { return spreadOf(rec) })
+	f.Spread = sync.OnceValue(f.spread)
 	return f
 }
 

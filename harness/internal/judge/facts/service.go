@@ -2,10 +2,12 @@ package facts
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/availability"
+	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -142,4 +144,19 @@ func (n NormalService) isHealthyReplica(a record.Attempts, now Service) bool {
 // ShowsReplicas reports whether every node had a write, or a read, before the first fault. If not, it is unknown whether replicas serve them.
 func (n NormalService) ShowsReplicas(writes bool) bool {
 	return !slices.ContainsFunc(n.load, func(a record.Attempts) bool { return a.Writes == writes && n.healthy.index(a.Node, writes) < 0 })
+}
+
+// DescribeOutcome says how the operation ended, as in "failed (connection refused)".
+func DescribeOutcome(f record.FailedOperation) string {
+	text := "failed"
+	switch {
+	case f.TimedOut:
+		text = "timed out"
+	case f.Malformed:
+		text = "got a malformed response"
+	}
+	if f.Error != "" {
+		text += " (" + strings.TrimPrefix(f.Error, checking.NotApplied+": ") + ")"
+	}
+	return text
 }

@@ -3,9 +3,13 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/responses"
 )
 
 // Spread says how the failure of each service of an application affected each request.
@@ -17,16 +21,17 @@ type Spread struct {
 	Err error
 }
 
-func spreadOf(rec Record) Spread {
-	info := rec.Info
+func (f *Facts) spread() Spread {
+	info := f.Info
 	if err := info.Require.CheckNames(info); err != nil || info.Application == nil {
 		return Spread{Err: err}
 	}
 
+	end := cmp.Or(info.UnderLoad.Relieved, LoadEnd(f.History, info))
 	grid, periods := impact.Measure(impact.Run{
-		History: rec.History, Services: info.Services(), Requests: info.RequestNames(), Timeout: info.OpTimeout,
-		End: cmp.Or(info.UnderLoad.Relieved, LoadEnd(rec.History, info)), GaveUp: info.UnderLoad.Relieved > 0,
-		RecoveryTimeout: info.UnderLoad.Timeout, ShowsWork: info.UnderLoad.ShowsWork,
+		History: withErrorsAsFailures(f.History, f.UnderLoad().Baseline), Services: info.Services(), Requests: info.RequestNames(), Timeout: info.OpTimeout,
+		End: end, GaveUp: info.UnderLoad.Relieved > 0,
+		RecoveryTimeout: info.UnderLoad.Timeout, ShowsWork: info.UnderLoad.ShowsWork, Lapses: f.lapsesOfRequests(end),
 	})
 	for _, need := range info.Require.Survivals {
 		for _, row := range grid.Rows {
@@ -38,4 +43,43 @@ func spreadOf(rec Record) Spread {
 		grid.Untested = slices.DeleteFunc(grid.Untested, func(service string) bool { return service == need.Service })
 	}
 	return Spread{Grid: (*record.FailureSpread)(&grid), Periods: periods}
+}
+
+// lapsesOfRequests returns the requests that never recovered from a fault. end is where the grid ends.
+func (f *Facts) lapsesOfRequests(end time.Duration) (lapses []impact.Lapse) {
+	for _, s := range f.UnderLoad().Setbacks {
+		for _, d := range s.Differences {
+			if s.Recovered == 0 && d.Aspect != recovery.NoWork && d.Aspect != recovery.Traffic {
+				lapses = append(lapses, impact.Lapse{Request: d.Stream.F, Until: min(s.To, end)})
+			}
+		}
+		for _, d := range s.Own {
+			if s.Recovered == 0 && d.Aspect == recovery.Failures && len(d.Deviant) == len(d.Samples) {
+				lapses = append(lapses, impact.Lapse{Request: d.Stream.F, Until: min(s.To, end), IsOwn: true})
+			}
+		}
+	}
+	return lapses
+}
+
+// withErrorsAsFailures returns a history in which a call has failed if its response reports an error with a status of success, as in
+// GraphQL. That does not apply to a call that has such responses without faults too.
+func withErrorsAsFailures(h history.History, baseline recovery.Period) history.History {
+	reportsError := func(op history.Pair) bool { return responses.Form(op.Form).ReportsError() }
+	if !slices.ContainsFunc(h.Pairs, reportsError) {
+		return h
+	}
+	isUsual := map[string]bool{}
+	for _, op := range baseline.Ops {
+		isUsual[op.F] = isUsual[op.F] || op.Return <= baseline.To && reportsError(op)
+	}
+
+	h.Pairs = slices.Clone(h.Pairs)
+	for i := range h.Pairs {
+		if op := &h.Pairs[i]; reportsError(*op) && !isUsual[op.F] {
+			op.Outcome = history.Info
+			op.Error = responses.Form(op.Form).Describe()
+		}
+	}
+	return h
 }

@@ -94,6 +94,7 @@ var All = []*Rule{
 
 	// The user's own requirements.
 	survivals,
+	waitsWaited,
 	dependencyNoticed,
 	failedPlanChecks,
 	missedMetrics,

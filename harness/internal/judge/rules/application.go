@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -17,9 +19,16 @@ var rateLimitedRequests = &Rule{
 	ID:     "rate-limited-requests",
 	Stage:  Remark,
 	Only:   applications,
-	Doc:    "A request that a rate limit rejects counts neither as a success nor as an outage. A note says how many there were.",
+	Doc:    "A request that a rate limit rejects has tested nothing. A note says how many there were.",
 	Remedy: raiseRateLimit,
 	Apply: func(p *Pass) {
+		isAboutLimit := func(s facts.Setback) bool {
+			return !s.IsHarmless() && len(s.Differences) > 0 && s.Differences[0].Deviant.AreMostly(isRateLimited)
+		}
+		if !p.HasOnlyBaseline() && slices.ContainsFunc(p.UnderLoad().Setbacks, isAboutLimit) { // a higher limit would only hide the finding
+			return
+		}
+
 		limited := 0
 		var requests []string
 		for i := range p.History.Pairs {
@@ -38,6 +47,8 @@ var rateLimitedRequests = &Rule{
 		}
 	},
 }
+
+func isRateLimited(op *history.Pair) bool { return op.RateLimited }
 
 var finalReadsNotLimited = &Rule{
 	ID:        "final-reads-not-limited",
@@ -67,4 +78,53 @@ var uncheckedPromise = &Rule{
 			p.Note("the promise %s was not checked, because that needs the calls of a datatype, such as set.add and read", p.Info.Promises[at])
 		}
 	},
+}
+
+var waitsWaited = &Rule{
+	ID:    "until-waited",
+	Stage: Require,
+	Only:  applications,
+	Doc: "A call with until must have had to wait at least once. Otherwise its condition may also match work that is not done. This " +
+		"applies with the default faults, and if the call succeeded while a whole service without clients or users was down. Other " +
+		"runs get a note.",
+	Remedy:    remedy.Textf("make the condition after until match only finished work; if the work is never pending, remove until"),
+	Condition: &Condition{Stored: "each call with until had to wait", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: InDetail},
+	Apply: func(p *Pass) {
+		for _, f := range p.Info.Kinds {
+			calls := p.History.Pairs
+			hasWaited := func(op history.Pair) bool {
+				return op.F == f && (op.Pending || op.Outcome == history.OK && !op.MatchedAtOnce)
+			}
+			hasMatched := func(op history.Pair) bool { return op.F == f && op.MatchedAtOnce }
+			if !slices.ContainsFunc(calls, hasMatched) || slices.ContainsFunc(calls, hasWaited) {
+				continue
+			}
+
+			text := "the until of " + f + " never had to wait"
+			worker := workerDownDuring(hasMatched, p.Record)
+			if worker != "" {
+				text += ", not even while " + worker + " was down"
+			}
+			if advice := p.Advise("%s", p.rule.Remedy); worker != "" || hasStandardFaults(p.History) {
+				p.Doubt("%s; %s", text, advice)
+			} else {
+				p.Note("%s; %s", text, advice)
+			}
+		}
+	},
+}
+
+// workerDownDuring returns a service without clients or users that was down from the invocation of some operation to its completion, or "".
+func workerDownDuring(is func(history.Pair) bool, rec facts.Record) string {
+	for _, service := range rec.Info.Services() {
+		for _, s := range rec.History.Strikes {
+			isSpared := func(node string) bool { return !slices.Contains(s.Nodes, node) }
+			isDown := s.State == history.Healed && (s.Effects.Pauses || s.Effects.Restarts) && !slices.ContainsFunc(service.Nodes, isSpared)
+			isWithin := func(op history.Pair) bool { return is(op) && op.Return < s.Heal }
+			if isDown && !service.ServesClients && !service.IsDependency && slices.ContainsFunc(rec.Between(s.Start, s.Heal).Ops, isWithin) {
+				return service.Name
+			}
+		}
+	}
+	return ""
 }

@@ -30,6 +30,17 @@ var _ = register(
 		},
 	},
 	example{
+		rule: "until-waited", fired: "unknown", missed: "valid",
+		says: "the until of add never had to wait",
+		build: func(fires bool) *run {
+			r := application()
+			r.fault().Paced = true
+			r.each(func(op *history.Pair) { op.MatchedAtOnce = op.Outcome == history.OK }, writes)
+			r.each(func(op *history.Pair) { op.MatchedAtOnce = fires }, at(0))
+			return r
+		},
+	},
+	example{
 		rule: "unchecked-promise", fired: "valid", missed: "valid",
 		says: "the promise linearizable was not checked",
 		build: func(fires bool) *run {

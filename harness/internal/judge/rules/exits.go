@@ -4,12 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
-	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -101,65 +98,4 @@ var failureOfStarvedNode = &Rule{
 			return endsProcess(e) && !nodelog.Unsound(e.Log) && slices.ContainsFunc(p.History.Strikes, starves)
 		})
 	},
-}
-
-var restartedServices = &Rule{
-	ID:    "restarted-service",
-	Stage: Screen,
-	Only:  applications,
-	Doc: "A service may exit during a fault of a dependency, or within the time allowed for recovery after it, if its restart policy " +
-		"starts it again. Many services reconnect in that way by design. That excuses neither a data race nor a failed assertion, and " +
-		"nothing at all if the plan promises or requires stays-up.",
-	Remedy: remedy.Textf("to forbid such exits, use %s", remedy.Set("require", string(consistency.StaysUp))),
-	Apply: func(p *Pass) {
-		p.Discount(func(e record.Event) bool {
-			_, isCured := curedExit(e, p.Record)
-			return isCured
-		})
-		for _, node := range p.Info.Nodes {
-			noteCuredExits(p, node)
-		}
-	},
-}
-
-func noteCuredExits(p *Pass, node string) {
-	exits := 0
-	var faults []string
-	for _, e := range p.Events {
-		fault, isCured := curedExit(e, p.Record)
-		if !isCured || e.Node != node {
-			continue
-		}
-		exits++
-		if !slices.Contains(faults, fault.Fault) {
-			faults = append(faults, fault.Fault)
-		}
-	}
-	if exits > 0 {
-		p.Note("%s exited %s after %s, and its restart policy started it again; %s", node, prose.Counted(exits, "time"), prose.And(faults),
-			p.Advise("to forbid that, use %s", remedy.Set("require", string(consistency.StaysUp))))
-	}
-}
-
-// curedExit reports whether a service of an application exited because a dependency was down, and was restarted by its policy. Many services
-// reconnect in that way by design. It returns the fault of the dependency.
-func curedExit(e record.Event, rec facts.Record) (cause history.Strike, isCured bool) {
-	info := &rec.Info
-	mustStayUp := slices.Contains(info.Require.Guarantees, consistency.StaysUp) || slices.Contains(info.Promises, consistency.StaysUp)
-	if e.Kind != record.NodeCrashed || info.Application == nil || mustStayUp || nodelog.Unsound(e.Log) || !e.WillRestart {
-		return cause, false
-	}
-
-	isDependency := func(node string) bool {
-		role := info.Roles.Of(node).Name
-		return role != info.Roles.Of(e.Node).Name && slices.Contains(info.Application.Dependencies, role)
-	}
-	for _, s := range slices.Backward(rec.History.Strikes) {
-		// A dependency takes time to start, and a broken connection may be noticed only when it is next used.
-		isRecent := s.Overlaps(e.At-info.UnderLoad.Timeout, e.At)
-		if isRecent && slices.ContainsFunc(slices.Concat(s.Nodes, slices.Concat(s.Sides...)), isDependency) {
-			return s, true
-		}
-	}
-	return cause, false
 }

@@ -48,13 +48,4 @@ var _ = register(
 			return r
 		},
 	},
-	example{
-		rule: "restarted-service", fired: "valid", missed: "invalid",
-		says: "app1 exited 1 time after pause, and its restart policy started it again",
-		build: func(fires bool) *run {
-			r := application()
-			r.crash("app1", faultEnd+pick(fires, recoveryTimeout, recoveryTimeout+ms)).WillRestart = true
-			return r
-		},
-	},
 )

@@ -1,9 +1,9 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -12,65 +12,37 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // This file is about the recovery of an application, whose load continues after each fault.
 
-// An application that stays down has the finding [noRecovery]. These are the names of the other ways in which it can fail to recover.
+// An application whose requests keep failing has the finding [noRecovery]. These are the names of the other ways in which it can fail to
+// recover.
 const (
 	noRecoveryUnderLoad = "no recovery under load"
+	lateRecovery        = "late recovery"
 	stalledWork         = "stalled work"
+	changedResponses    = "changed responses"
+	lastingSlowdown     = "lasting slowdown"
+	changedTraffic      = "changed traffic"
 )
 
-var lightenLoad = remedy.Textf("if the application is too slow for the load, set a lower %s or a longer %s", remedy.Set("rate"), remedy.Set("op-timeout"))
-
-var workedWithoutFaults = &Rule{
-	ID:    "worked-without-faults",
-	Stage: Require,
-	Only:  applications,
-	Doc: "If no fault was healed, an application must have served each of its requests before the first fault. Otherwise the run says " +
-		"nothing about faults.",
-	Remedy:    lightenLoad,
-	Condition: &Condition{Stored: "the application worked without faults", Cause: cause.UnmetRule},
-	Apply: func(p *Pass) {
-		u := p.UnderLoad()
-		if !u.FailedBaseline {
-			return
-		}
-		detail := "the application did not work even without a fault: " + u.Baseline.Symptom(p.Info.OpTimeout)
-		isLate := func(op history.Pair) bool {
-			return !op.Answered() && (op.Pending || latency.TimedOut(&op, p.Info.OpTimeout))
-		}
-		if slices.ContainsFunc(u.Baseline.Period.Ops, isLate) {
-			detail += "; " + adviseLighterLoad(p)
-		}
-		p.Doubt("%s", detail)
-	},
-}
-
-func adviseLighterLoad(p *Pass) string {
-	return p.Advise("if it is too slow for %s, set a lower %s or a longer %s", loadOf(p.Info), remedy.Set("rate"), remedy.Set("op-timeout"))
-}
-
-func loadOf(info record.RunInfo) string {
-	if info.Rate == 0 {
-		return "the maximum load of " + prose.Counted(info.Concurrency, "client")
-	}
-	return fmt.Sprintf("%g requests/s", info.Rate)
-}
+// runControl ends a doubt that a control would settle. The reports print its command.
+const runControl = "run the control to see whether that also happens without faults"
 
 var recoveriesDecided = &Rule{
 	ID:        "recoveries-decided",
 	Stage:     Require,
 	Only:      applications,
-	Doc:       "When the time allowed for a recovery is over, the application must either serve nearly all requests or clearly have failed.",
+	Doc:       "When the time allowed for a recovery is over, each call must either work as before or have kept failing.",
 	Remedy:    remedy.Textf("find out from the services' logs why some requests still fail"),
-	Condition: &Condition{Stored: "the recovery from every fault was decided", Weight: Sensitivity, Cause: cause.UnmetRule},
+	Condition: &Condition{Stored: "the recovery from every fault was decided", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: OwnRemedy},
 	Apply: func(p *Pass) {
-		for _, period := range p.UnderLoad().Undecided {
-			p.Doubt("the application had neither failed nor fully recovered %s: %s", period.HowLate(), period.State.Symptom(p.Info.OpTimeout))
+		for _, s := range p.UnderLoad().Undecided {
+			p.Doubt("the application had neither failed nor fully recovered %s: %s", s.HowLate(s.To), facts.Symptom(s.Differences[0], p.Info.OpTimeout))
 		}
 	},
 }
@@ -79,89 +51,208 @@ var failureUnderLoad = &Rule{
 	ID:    "failure-under-load",
 	Stage: Detect,
 	Only:  applications,
-	Doc: "After each fault, an application must serve its requests and apply its writes again while the load continues. It may have stayed " +
-		"down, responded but done no work, or recovered only when the load stopped. The evidence is too weak if the requests never " +
-		"worked before the faults, if the application does not sustain the load without a fault either, or if the run ended before it " +
-		"showed whether the load was the cause.",
+	Doc: fmt.Sprintf("After each fault, an application must be as it was before the first one, while the load continues. Each member must be "+
+		"ready, and writes must become visible. No call may fail more often, get responses of another form, or take over %d times its "+
+		"usual 90th percentile plus %s. Steady traffic between a service and a dependency must not change by a factor of %d. A "+
+		"difference counts if it affects %s more of the requests (Fisher's exact test, p < %g), lasts throughout the second half of the "+
+		"wait or its last %s, and does not occur in the control. If it ends late, it is a violation only if requests failed. Without a "+
+		"control, the evidence is too weak for rejections such as 409 and 429, for added fields and for traffic, which can all change "+
+		"with the application's data. It is also too weak if the requests never worked before, or if the application does not sustain "+
+		"the load without a fault either.",
+		recovery.SlowFactor, prose.HowLong(recovery.SlowMargin), recovery.TrafficFactor, prose.Percent(recovery.LargeShare),
+		recovery.Significance, prose.HowLong(recovery.LastingTime)),
 	Remedy:    remedy.Textf("read the services' logs from that heal on, and look for connections that are never made again"),
 	Condition: available,
 	Apply: func(p *Pass) {
 		var reported []string
-		for _, period := range p.UnderLoad().Failed {
-			f, lapse := lapseUnderLoad(p, period)
+		report := func(f record.Finding, lapse Lapse) {
 			if !slices.Contains(reported, f.Name) {
 				reported = append(reported, f.Name)
 				p.FindLapse(f, lapse)
 			}
 		}
+
+		u := p.UnderLoad()
+		reportsMember := u.Unready.After != nil && !isUnreadyInControl(p)
+		for _, s := range u.Setbacks {
+			switch {
+			case len(s.Differences) == 0:
+			case len(reported) > 0 && s.Differences[0].Aspect == recovery.Traffic: // it may follow from the earlier finding
+			case s.IsHarmless():
+				p.Note("the recovery was complete only %s: after %s, %s", s.HowLate(s.Recovered), prose.HowLong(s.Observed.Length()),
+					facts.Symptom(s.Differences[0], p.Info.OpTimeout))
+			default:
+				reportsMember = reportsMember && (s.From != u.Unready.From || !s.Differences[0].IsOutage())
+				report(lapseUnderLoad(p, s))
+			}
+		}
+		if reportsMember {
+			report(unreadyLapse(p))
+		}
+		if slices.Contains(reported, lateRecovery) {
+			p.Note("%s", p.Advise("if a recovery may take that long, allow for it with a longer %s", remedy.Set("failover")))
+		}
 	},
 }
 
-// lapseUnderLoad describes a period at whose end the application had failed.
-func lapseUnderLoad(p *Pass, period facts.AssessedPeriod) (record.Finding, Lapse) {
-	test := p.Info.UnderLoad
-	state := period.State
-	symptom := period.HowLate() + ", " + state.Symptom(p.Info.OpTimeout)
-	wasRelieved := period.To == test.Relieved
-	lapse := Lapse{Doubt: doubtFromBaseline(p.Record, state, p.UnderLoad().Baseline)}
-	f := record.Finding{Count: max(state.StalledWrites, 1)}
-	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s",
-		loadOf(p.Info), prose.At(period.From), prose.At(period.To), state.Extent())
+// lapseUnderLoad describes the worst difference of a setback.
+func lapseUnderLoad(p *Pass, s facts.Setback) (record.Finding, Lapse) {
+	d := s.Differences[0]
+	var f record.Finding
+	var lapse Lapse
+	var headline string
+	f.Name, headline = nameOf(d)
+	f.Count = max(d.MissedWrites, 1)
+	f.Explanation = fmt.Sprintf("The load continued at %s from the heal at %s until %s. %s", loadOf(p.Info), prose.At(s.From), prose.At(s.To), extentOf(s))
 
 	switch {
-	case wasRelieved && p.Info.LastLoadTime() < plannedEnd(test):
-		f.Summary = "the application had not recovered: " + symptom
-		lapse.Doubt = "the run ended before it showed whether the fault or the load was the cause"
-	case wasRelieved && test.Resumed > 0:
-		f.Name = noRecoveryUnderLoad
-		f.Summary = "the application recovered only when the load stopped: " + symptom
-		f.Explanation += fmt.Sprintf(" With one request at a time, the application recovered within %s, and then sustained the full load. "+
-			"Look for retries without a limit, and for work on requests whose client has given up.", prose.HowLong(test.Resumed-test.Relieved))
-		resumed := recovery.Between(p.History.Pairs, test.Resumed, p.Info.LastLoadTime())
-		if !facts.Assess(p.History.Pairs, resumed, &p.Info).IsHealthy() {
-			lapse.Doubt = "it did not sustain that load without a fault either; " + adviseLighterLoad(p)
-		}
-	case state.OnlyLacksWork():
-		f.Name = stalledWork
-		f.Summary = "the application responded but did no work: " + symptom
-	default:
-		f.Name = noRecovery
-		f.Summary = "the application stayed down: " + symptom
-	}
-	if wasRelieved && test.Resumed == 0 {
-		f.Explanation += fmt.Sprintf(" The application did not recover in another %s with one request at a time.",
-			prose.HowLong(p.Info.LastLoadTime()-test.Relieved))
-		lapse.IsFinal = true
+	case s.To == p.Info.UnderLoad.Relieved && d.IsOutage():
+		headline = cmp.Or(addRelief(p, s, &f, &lapse), headline)
+	case s.Recovered > 0:
+		f.Name = lateRecovery
+		headline = "the application recovered only " + s.HowLate(s.Recovered)
 	}
 
-	f.SetExample(state.Example(), nil)
+	when := s.HowLate(s.Observed.To)
+	if f.Name == lateRecovery {
+		when = "after " + prose.HowLong(s.Observed.Length())
+		f.Explanation += " The time allowed is " + prose.HowLong(p.Info.UnderLoad.Timeout) + "."
+	}
+	f.Summary = fmt.Sprintf("%s: %s, %s", headline, when, facts.Symptom(d, p.Info.OpTimeout))
+	if p.HasControl() {
+		f.Explanation += " The same load without faults had no such effect."
+	}
+
+	lapse.Doubt = cmp.Or(lapse.Doubt, doubtAboutCause(p, s))
+	lapse.IsFinal = lapse.IsFinal || f.Name == lateRecovery || !d.IsOutage() // it has its own advice, or needs none
+	f.SetExample(s.Norm.Example(s.Period, d), nil)
 	f.AttachEvents(p.Events)
-	f.Faults = []int{period.After.ID}
+	f.At = cmp.Or(f.At, s.From)
+	f.Faults = []int{s.After.ID}
 	return f, lapse
 }
 
-// plannedEnd returns until when the load had to continue after Relieved, to show why the application had not recovered.
-func plannedEnd(t record.RecoveryUnderLoad) time.Duration {
-	if t.Resumed > 0 {
-		return t.Resumed + t.Timeout
+// nameOf returns the name of a finding, and the beginning of its summary.
+func nameOf(d recovery.Difference) (name, headline string) {
+	switch {
+	case d.Aspect == recovery.Traffic:
+		return changedTraffic, "the application did not use a dependency as before"
+	case d.Aspect == recovery.Latency:
+		return lastingSlowdown, "the application stayed slow"
+	case d.Aspect == recovery.Forms:
+		return changedResponses, "the application's responses stayed different"
+	case d.Aspect == recovery.NoWork || d.Deviant[len(d.Deviant)-1].Pending:
+		return stalledWork, "the application responded but did no work"
+	case d.Samples.AreMostly(recovery.HasFailed):
+		return noRecovery, "the application stayed down"
 	}
-	return t.Relieved + facts.ReliefTimeout(t)
+	return noRecovery, "the application recovered only in part"
 }
 
-// doubtFromBaseline says why a fault may not be the cause of the failed requests, or returns "".
-func doubtFromBaseline(rec facts.Record, a, baseline facts.Assessment) string {
-	earlier := recovery.Between(rec.History.Pairs, 0, a.Period.From)
-	usedToWork := func(o facts.StreamOutage) bool {
-		before, _ := baseline.Period.Samples(o.Stream)
-		if len(before.Failures()) > 0 {
-			return baseline.Period.Serves(o.Stream)
+// extentOf says in sentences what was affected, and how it had been.
+func extentOf(s facts.Setback) string {
+	d := s.Differences[0]
+	if d.Aspect == recovery.NoWork {
+		return fmt.Sprintf("At the end of that time, reads saw none of %s.", prose.Counted(d.MissedWrites, "acknowledged write"))
+	}
+
+	var subjects []string
+	for _, other := range s.Differences {
+		if subject := facts.Subject(other); other.Aspect == d.Aspect && !slices.Contains(subjects, subject) {
+			subjects = append(subjects, subject)
 		}
-		return slices.ContainsFunc(earlier.Ops, func(p history.Pair) bool { return p.F == o.F && p.Node == o.Node && p.Answered() })
 	}
-	if a.StalledWrites > 0 || slices.ContainsFunc(a.Outages, usedToWork) {
+	text := "The difference affected " + prose.Listed(subjects, 4) + "."
+	if d.Aspect == recovery.Failures && d.Usual.Sent > 0 {
+		text += fmt.Sprintf(" Before the first fault, %s of %s had succeeded.", prose.Number(d.Usual.Served), prose.Counted(d.Usual.Sent, "such request"))
+	}
+	return text
+}
+
+// doubtAboutCause says why the fault may not be the cause of a setback, or returns "".
+func doubtAboutCause(p *Pass, s facts.Setback) string {
+	earlier := p.Between(0, s.From)
+	usedToWork := func(d recovery.Difference) bool {
+		return d.Aspect != recovery.Failures || slices.ContainsFunc(earlier.Samples(d.Stream), (*history.Pair).Answered)
+	}
+	switch {
+	case !slices.ContainsFunc(s.Differences, usedToWork):
+		return "those requests were not seen to work before the faults"
+	case s.Differences[0].MayBeByDesign && p.HasOnlyBaseline(): // the other differences may follow from that one
+		return "the fault may not be the cause; " + runControl
+	}
+	return ""
+}
+
+// addRelief adds what happened after the load was relieved. It returns a new headline, or "".
+func addRelief(p *Pass, s facts.Setback, f *record.Finding, lapse *Lapse) (headline string) {
+	test := p.Info.UnderLoad
+	plannedEnd := test.Relieved + facts.ReliefTimeout(test, s.Length())
+	if test.Resumed > 0 {
+		plannedEnd = test.Resumed + test.Timeout
+	}
+	withoutLoad := prose.HowLong(s.Recovered - test.Relieved)
+
+	switch {
+	case p.Info.LastLoadTime() < plannedEnd:
+		f.Name = ""
+		lapse.Doubt = "the run ended before it showed whether the fault or the load was the cause"
+		return "the application had not recovered"
+	case test.Resumed == 0:
+		f.Explanation += fmt.Sprintf(" The application did not recover in another %s with one request at a time.",
+			prose.HowLong(p.Info.LastLoadTime()-test.Relieved))
+		lapse.IsFinal = true
+		if unready := test.Unready; unready != nil && unready.ReadyAt == 0 && !p.Info.Roles.Serves(unready.Node) {
+			f.Explanation += fmt.Sprintf(" %s was not ready: %s.", unready.Node, unready.Reason)
+			f.Log = unready.Log
+		}
 		return ""
+	case !s.SustainedResumedLoad(p.Record):
+		f.Explanation += " The application worked with one request at a time, but failed again under the full load."
+		if !p.HasControl() {
+			lapse.Doubt = "it did not sustain that load without a fault either; " + adviseLighterLoad(p)
+		}
+		return ""
+	case wasLoadTheCause(p, s):
+		f.Name = noRecoveryUnderLoad
+		f.Explanation += fmt.Sprintf(" With one request at a time, the application recovered within %s, and then sustained the full load. "+
+			"It did not recover in the same time under load. Look for retries without a limit, and for work on requests whose client has "+
+			"given up.", withoutLoad)
+		return "the application recovered only when the load stopped"
 	}
-	return "those requests were not seen to work before the faults"
+
+	f.Name = lateRecovery
+	if p.HasControl() && p.Info.Control.UnderFullLoad == record.ControlRecovered {
+		f.Explanation += " It recovers in that time with and without the load, so look for a timer."
+	} else {
+		f.Explanation += fmt.Sprintf(" It recovered %s after the load had been relieved, so either a timer or a backlog may be the cause.", withoutLoad)
+	}
+	return "the application recovered only " + s.HowLate(s.Recovered)
+}
+
+// wasLoadTheCause reports whether it was the relief that helped, and not the time. Only a simulation can repeat the run without the
+// relief. Otherwise the application must have had as much time under load, and either have been overloaded or have recovered at once.
+func wasLoadTheCause(p *Pass, s facts.Setback) bool {
+	if p.HasControl() && p.Info.Control.UnderFullLoad != "" {
+		return p.Info.Control.UnderFullLoad == record.ControlNotRecovered
+	}
+	withoutLoad := s.Recovered - s.To
+	hung := func(op *history.Pair) bool { return !op.Pending && latency.TimedOut(op, p.Info.OpTimeout) }
+	return withoutLoad <= s.Length() && (withoutLoad <= pacing.LongOutage || s.Differences[0].Deviant.AreMostly(hung))
+}
+
+// unreadyLapse describes a member that was not ready in time, although the requests did not depend on it.
+func unreadyLapse(p *Pass) (record.Finding, Lapse) {
+	member := p.Info.UnderLoad.Unready
+	period := p.UnderLoad().Unready
+	f := record.Finding{Name: noRecovery, Count: 1, Log: member.Log, At: period.From, Faults: []int{period.After.ID}}
+	f.Summary = fmt.Sprintf("%s was still not ready %s: %s", member.Node, period.HowLate(member.At), member.Reason)
+	f.Explanation = member.Node + " had been ready before the fault."
+	if member.ReadyAt > 0 {
+		f.Name = lateRecovery
+		f.Summary = fmt.Sprintf("%s was ready only %s", member.Node, period.HowLate(member.ReadyAt))
+	}
+	return f, Lapse{IsFinal: true}
 }
 
 var waitingWrites = &Rule{
@@ -197,14 +288,10 @@ var waitingWrites = &Rule{
 // endedWithStalledWork reports whether writes had stalled when the load was relieved, and were not seen to resume for good.
 func endedWithStalledWork(p *Pass) bool {
 	test := p.Info.UnderLoad
-	if test.Relieved == 0 {
-		return false
-	}
-	return slices.ContainsFunc(p.UnderLoad().Failed, func(period facts.AssessedPeriod) bool {
-		if period.To != test.Relieved || period.State.StalledWrites == 0 {
-			return false
-		}
-		_, lapse := lapseUnderLoad(p, period)
-		return test.Resumed == 0 || lapse.Doubt != ""
+	isStall := func(d recovery.Difference) bool { return d.Aspect == recovery.NoWork }
+	return slices.ContainsFunc(p.UnderLoad().Setbacks, func(s facts.Setback) bool {
+		hasStalled := s.To == test.Relieved && slices.ContainsFunc(slices.Concat(s.Differences, s.Own), isStall)
+		wasSeenToResume := test.Resumed > 0 && p.Info.LastLoadTime() >= test.Resumed+test.Timeout
+		return hasStalled && !(wasSeenToResume && s.SustainedResumedLoad(p.Record))
 	})
 }

@@ -94,7 +94,8 @@ func firstSentence(f harness.Finding) string {
 
 // exampleText explains the example of a finding whose headline is about all of them, or returns "".
 func exampleText(f harness.Finding, phrases figure.Phrasebook) string {
-	if len(f.Ops) == 0 || figure.CycleOf(f) != nil || findingHeadline(f, phrases) != layout.UpperFirst(layout.Sentence(f.Summary)) {
+	isAboutApplication := f.Guarantee == harness.Recovers && len(f.Faults) > 0 // traffic and readiness have no operations to show
+	if len(f.Ops) == 0 && !isAboutApplication || figure.CycleOf(f) != nil || findingHeadline(f, phrases) != layout.UpperFirst(layout.Sentence(f.Summary)) {
 		return ""
 	}
 	return strings.TrimSuffix(layout.Sentence(f.Explanation), ".")

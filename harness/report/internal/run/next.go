@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -181,6 +182,9 @@ func commands(in figure.Input) []layout.Fact {
 	if in.Results.Repro != "" {
 		list = append(list, layout.Fact{Label: "rerun", Text: in.Results.Repro})
 	}
+	if control := controlCommand(in); control != "" {
+		list = append(list, layout.Fact{Label: labelControl, Text: control})
+	}
 	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
 		list = append(list, layout.Fact{Label: "explain", Text: recheckCommand(in, "explain")})
 	}
@@ -194,6 +198,21 @@ func commands(in figure.Input) []layout.Fact {
 	return list
 }
 
+const labelControl = "control"
+
+// controlCommand returns the stored command that runs the same load without faults, or "" if the verdict does not depend on that.
+func controlCommand(in figure.Input) string {
+	again, isCommand := cmdline.Parse(in.Results.Repro)
+	if !isCommand || in.Results.ControlLength == 0 {
+		return ""
+	}
+	for _, flag := range []string{"nemesis", "schedule", "interval", "fault-duration", "time-limit"} {
+		again = again.Without(flag)
+	}
+	seconds := math.Ceil(in.Results.ControlLength.Seconds())
+	return again.With("nemesis", "none").With("time-limit", fmt.Sprintf("%.0fs", seconds)).String()
+}
+
 // The labels of commands, on the pages of a run and of a night.
 const (
 	LabelRerun  = "Rerun"
@@ -201,10 +220,11 @@ const (
 	LabelShrink = "Find the smallest failing run"
 	LabelBisect = "Find the first bad commit"
 
-	labelSimulate  = "Find it in simulation, to replay and explain it"
-	labelFindCause = "Find what causes it"
-	labelDebug     = "Watch it in a debugger"
-	labelTestFix   = "Test a fix"
+	labelSimulate      = "Find it in simulation, to replay and explain it"
+	labelWithoutFaults = "Run the control: the same load without faults"
+	labelFindCause     = "Find what causes it"
+	labelDebug         = "Watch it in a debugger"
+	labelTestFix       = "Test a fix"
 )
 
 func pageCommands(in figure.Input) []layout.Fact {
@@ -215,6 +235,7 @@ func pageCommands(in figure.Input) []layout.Fact {
 			layout.Fact{Label: LabelCount, Text: layout.SuggestedCommand(repro)},
 			layout.Fact{Label: LabelShrink, Text: layout.SuggestedCommand(repro.As("shrink"))})
 	}
+	list = append(list, layout.Fact{Label: labelWithoutFaults, Text: layout.RecordedCommand(controlCommand(in))})
 	if canSimulate(in) {
 		list = append(list, layout.Fact{Label: labelSimulate, Text: layout.SuggestedCommand(simulateCommand(in))})
 	}

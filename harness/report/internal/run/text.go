@@ -445,7 +445,9 @@ func (p *printer) ending(in figure.Input, most int) {
 		p.Pasteable("report", layout.Clean(layout.Quoted(p.Page), 300))
 	}
 	list := commands(in)
-	for _, c := range list[:min(len(list), most)] {
-		p.Pasteable(c.Label, p.Command(c.Text))
+	for i, c := range list {
+		if i < most || c.Label == labelControl && most > 0 {
+			p.Pasteable(c.Label, p.Command(c.Text))
+		}
 	}
 }
