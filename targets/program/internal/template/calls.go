@@ -228,6 +228,9 @@ func parseCall(d definition, protocol Protocol) (Call, error) {
 	sources := []string{d.source}
 	if protocol != Redis { // whose commands have always been allowed to span lines
 		sources = splitRequests(d.source, requestStart)
+		if err := checkNotFolded(d.name, sources); err != nil {
+			return Call{}, err
+		}
 	}
 	for _, source := range sources {
 		t, err := Parse(d.name, source, protocol, allowed)

@@ -44,8 +44,15 @@ func ParseSetup(formed string) ([]SetupRequest, error) {
 		protocol, start = Redis, redisSetupStart
 	}
 
+	sources := splitRequests(formed, start)
+	if protocol == HTTP {
+		if err := checkNotFolded("formed", sources); err != nil {
+			return nil, err
+		}
+	}
+
 	var requests []SetupRequest
-	for _, source := range splitRequests(formed, start) {
+	for _, source := range sources {
 		source, isForEachNode := strings.CutPrefix(strings.TrimSpace(source), eachPrefix)
 		allowed := []string{"name", "number", "ip", FromFormed}
 		if !isForEachNode {
