@@ -208,6 +208,7 @@ func (cl *Clients) Spec(cluster Cluster) nodes.Spec {
 
 	makeTables := spec.Form
 	spec.Form = func(ctx context.Context, c *nodes.Cluster) error {
+		cl.reportResends(cluster.Event)
 		err := cl.formByRequests(ctx, c)
 		if err == nil && cl.FormedScript() != "" {
 			err = cluster.RunFormed(ctx, c)

@@ -113,6 +113,7 @@ type operation struct {
 }
 
 func (o *operation) perform(ctx context.Context, call template.Call) ([]byte, error) {
+	o.chooseCallValue(call)
 	if call.Uses(template.FromRead) {
 		if err := o.readFirst(ctx, call); err != nil {
 			return nil, err

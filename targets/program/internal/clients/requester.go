@@ -43,7 +43,8 @@ type identity struct {
 // callOptions apply to the current operation.
 type callOptions struct {
 	key            *keySetup // nil if the key needs no setup
-	idempotencyKey string    // for {value} in headers; "" unless the current request is an idempotent write
+	idempotencyKey string    // for {value} in such a header; "" unless the current request is an idempotent write
+	callValue      string    // for {value} in the other headers
 	browses        bool      // it follows redirects like a browser
 	expectsLogin   bool      // the login page is no sign of a lost session
 	isVisitor      bool      // it does not use the cookies of "formed"

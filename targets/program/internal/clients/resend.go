@@ -13,7 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
-// This file resends the writes that a header with {value} declares idempotent, as the application's real clients would.
+// This file resends the writes that an idempotency key declares idempotent, as the application's real clients would.
 
 const (
 	resendTimeout = time.Second            // without a response
@@ -23,7 +23,54 @@ const (
 
 // isIdempotent reports whether a request of a call may be resent.
 func (cl *Clients) isIdempotent(call template.Call, t *template.Template) bool {
-	return (cl.headers.Uses("value") || t.Headers.Uses("value")) && t.Protocol != template.Redis && call.MayChange(t)
+	hasKey := len(cl.headers.IdempotencyKeys())+len(t.Headers.IdempotencyKeys()) > 0
+	return hasKey && t.Protocol != template.Redis && call.MayChange(t)
+}
+
+// reportResends adds the [Clients.resendNotes] to the run's report. The function may be nil.
+func (cl *Clients) reportResends(event func(harness.Event)) {
+	if event == nil {
+		return
+	}
+	for _, note := range cl.resendNotes() {
+		event(harness.Event{Kind: harness.Noticed, Text: note})
+	}
+}
+
+// resendNotes say which headers make the clients resend writes, and which do not although the plan may expect it.
+func (cl *Clients) resendNotes() (notes []string) {
+	if cl.calls == nil {
+		return nil
+	}
+	var keys, others []string
+	for _, call := range cl.calls.All() {
+		for _, t := range call.Requests() {
+			headers := slices.Concat(cl.headers, t.Headers)
+			switch {
+			case cl.isIdempotent(call, t):
+				keys = append(keys, headers.IdempotencyKeys()...)
+			case t.Protocol != template.Redis && call.MayChange(t):
+				others = append(others, headers.PossibleIdempotencyKeys()...)
+			}
+		}
+	}
+
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(keys))) {
+		notes = append(notes, "writes with the header "+name+" are resent after a timeout or a server error")
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(others))) {
+		notes = append(notes, "writes with the header "+name+` are not resent; if it prevents duplicates, add "Idempotency-Key: {value}"`)
+	}
+	return notes
+}
+
+// chooseCallValue sets what {value} stands for in the headers that are not idempotency keys, such as a cookie. All requests of a call
+// come from one caller, on whichever node it is tried.
+func (o *operation) chooseCallValue(call template.Call) {
+	isNeeded := func(t *template.Template) bool { return o.headers.UsesCallValue() || t.Headers.UsesCallValue() }
+	if o.callValue == "" && slices.ContainsFunc(call.Requests(), isNeeded) {
+		o.callValue = o.uniqueValue(o.what)
+	}
 }
 
 // uniqueValue returns what {value} stands for in the headers of a call. A server would rightly drop a write whose header it has seen

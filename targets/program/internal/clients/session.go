@@ -64,9 +64,8 @@ func (r *requester) headerFor(n *nodes.Node) http.Header {
 	if r.headers.Uses("key") || len(r.sending.headers) > 0 {
 		maps.Copy(values, r.sending.values)
 	}
-	if r.idempotencyKey != "" || values["value"] != "" {
-		values["value"] = r.idempotencyKey
-	}
+	values["value"] = r.callValue
+	values[template.IdempotencyValue] = r.idempotencyKey
 	var own http.Header
 	if len(r.sending.headers) > 0 {
 		own = r.sending.headers.Fill(values)

@@ -1,6 +1,7 @@
 package template
 
 import (
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -16,6 +17,8 @@ type header struct {
 	name       string
 	value      text
 	references []Reference
+
+	isIdempotencyKey bool
 }
 
 func (h header) uses(name string) bool {
@@ -58,7 +61,9 @@ func (p *parser) parseHeader(from, to int) (header, error) {
 		return header{}, advice.Refuse("invalid header %s: its value contains a line break or another control character", name).
 			Try("remove the character from the header, or from the environment variable that it uses")
 	}
-	return header{name, value, p.references[earlier:]}, nil
+	h := header{name: name, value: value, references: p.references[earlier:]}
+	h.isIdempotencyKey = h.uses("value") && isIdempotencyKey(name)
+	return h, nil
 }
 
 const headerOption = `\s+-H\s*('[^']*'|"[^"]*")`
@@ -114,12 +119,19 @@ func (h header) isKnown(values Values) bool {
 	})
 }
 
-// Fill leaves out a header if one of its placeholders has no value, as in the request that obtains a token.
+// Fill leaves out a header if one of its placeholders has no value, as in the request that obtains a token. In an idempotency key, {value}
+// stands for the entry [IdempotencyValue].
 func (headers Headers) Fill(values Values) http.Header {
 	filled := http.Header{}
 	for _, h := range headers {
-		if h.isKnown(values) {
-			filled.Add(h.name, strings.TrimSpace(h.value.fill(values)))
+		own := values
+		if h.isIdempotencyKey {
+			own = Values{}
+			maps.Copy(own, values)
+			own["value"] = values[IdempotencyValue]
+		}
+		if h.isKnown(own) {
+			filled.Add(h.name, strings.TrimSpace(h.value.fill(own)))
 		}
 	}
 	return filled
