@@ -14,11 +14,20 @@ var (
 	isLearned = map[string]bool{} // by value; guarded by learning
 )
 
+// maxPatterns is the number of learned values from which further ones are kept as tokens, because each pattern slows every redaction.
+const maxPatterns = 256
+
 // Learn makes every Redactor replace a value, such as a token from a login, with a placeholder.
 func Learn(value, placeholder string) {
 	learning.Lock()
 	defer learning.Unlock()
 	if len(value) < minLength || isLearned[value] {
+		return
+	}
+	if len(isLearned) >= maxPatterns && len(value) >= minToken {
+		for _, text := range forms(value) {
+			tokens.add(text, placeholder)
+		}
 		return
 	}
 	isLearned[value] = true
@@ -36,4 +45,4 @@ func Learn(value, placeholder string) {
 }
 
 // IsEmpty reports whether there is nothing to redact.
-func (r *Redactor) IsEmpty() bool { return r == nil && learned.Load() == nil }
+func (r *Redactor) IsEmpty() bool { return r == nil && learned.Load() == nil && !tokens.isUsed.Load() }

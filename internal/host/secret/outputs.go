@@ -64,10 +64,10 @@ func (r *Redactor) copyLines(to io.Writer, from io.Reader) error {
 	}
 }
 
-// Logger returns a logger that redacts messages and attributes before it passes them on.
+// Logger returns a logger that redacts messages and attributes before it passes them on, also of the secrets that are learned later.
 func (r *Redactor) Logger(log *slog.Logger) *slog.Logger {
-	if r.IsEmpty() {
-		return log
+	if log == nil {
+		return nil
 	}
 	return slog.New(handler{log.Handler(), r})
 }
@@ -78,6 +78,9 @@ type handler struct {
 }
 
 func (h handler) Handle(ctx context.Context, record slog.Record) error {
+	if h.secrets.IsEmpty() {
+		return h.Handler.Handle(ctx, record)
+	}
 	redacted := slog.NewRecord(record.Time, record.Level, h.secrets.Redact(record.Message), record.PC)
 	for attr := range record.Attrs {
 		redacted.AddAttrs(h.redact(attr))
@@ -86,6 +89,9 @@ func (h handler) Handle(ctx context.Context, record slog.Record) error {
 }
 
 func (h handler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	if h.secrets.IsEmpty() {
+		return handler{h.Handler.WithAttrs(attrs), h.secrets}
+	}
 	redacted := make([]slog.Attr, len(attrs))
 	for i, attr := range attrs {
 		redacted[i] = h.redact(attr)

@@ -28,7 +28,7 @@ const (
 	ellipsis = "…"
 )
 
-// Redactor replaces secrets. A nil Redactor replaces only those that [Learn] was given.
+// Redactor replaces secrets. A nil Redactor replaces only those that [Learn] and [LearnToken] were given.
 type Redactor struct {
 	byFirstByte [256][]*pattern
 	spelled     map[string][]string // by character; patterns share the lists, because a secret may be a large file
@@ -140,7 +140,9 @@ func (r *Redactor) spellingsOf(character string) []string {
 }
 
 // Redact returns the text with a placeholder such as {env:NAME} in the place of each secret.
-func (r *Redactor) Redact(text string) string { return learned.Load().replace(r.replace(text)) }
+func (r *Redactor) Redact(text string) string {
+	return tokens.replace(learned.Load().replace(r.replace(text)))
+}
 
 func (r *Redactor) replace(text string) string {
 	if r == nil {
@@ -220,7 +222,10 @@ func (r *Redactor) Continuation(earlier, text string) (length int, placeholder s
 	if length, placeholder = r.continuation(earlier, text); length > 0 {
 		return length, placeholder
 	}
-	return learned.Load().continuation(earlier, text)
+	if length, placeholder = learned.Load().continuation(earlier, text); length > 0 {
+		return length, placeholder
+	}
+	return tokens.continuation(earlier, text)
 }
 
 func (r *Redactor) continuation(earlier, text string) (length int, placeholder string) {

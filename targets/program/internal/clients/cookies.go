@@ -1,7 +1,6 @@
 package clients
 
 import (
-	"bytes"
 	"net/http"
 	"path"
 	"slices"
@@ -62,13 +61,3 @@ func isSecret(c *http.Cookie) bool {
 }
 
 func placeholderOf(c *http.Cookie) string { return "{cookie:" + c.Name + "}" }
-
-// redact removes the cookies from a text. The clients' own cookies are too many for the run's redactor.
-func (j jar) redact(text []byte) []byte {
-	for _, c := range j {
-		if isSecret(c) {
-			text = bytes.ReplaceAll(text, []byte(c.Value), []byte(placeholderOf(c)))
-		}
-	}
-	return text
-}

@@ -74,6 +74,7 @@ func (c *templateCarrier) prepare(ctx context.Context, call template.Call, key s
 
 	c.browses = call.IsNamed() || call.IDSource != nil || call.Waits() || c.IsApplication && (logsIn || call.PicksPattern())
 	c.expectsLogin = logsIn
+	c.references = c.referencesWithin(call)
 	// A user who is logged in would not be shown the form. But a token from "formed" is valid only with its cookies.
 	c.isVisitor = logsIn && !call.Uses(template.FromFormed)
 	if c.isVisitor {

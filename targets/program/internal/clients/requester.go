@@ -48,6 +48,8 @@ type callOptions struct {
 	browses        bool      // it follows redirects like a browser
 	expectsLogin   bool      // the login page is no sign of a lost session
 	isVisitor      bool      // it does not use the cookies of "formed"
+
+	references []template.Reference // with which its requests take values from its responses
 }
 
 // outgoing is what the headers of the current request depend on.
@@ -56,9 +58,6 @@ type outgoing struct {
 	values  template.Values
 	filled  http.Header // what was sent
 }
-
-// quote is [Clients.quote] without the client's own cookies.
-func (r *requester) quote(text []byte) string { return r.Clients.quote(r.cookies.redact(text)) }
 
 // sender sends templates in one protocol to one port.
 type sender interface {
@@ -156,6 +155,7 @@ func (r *requester) send(ctx context.Context, n *nodes.Node, t *template.Templat
 	response, err := s.send(ctx, t, values, how)
 	if how != repeatable {
 		r.cookies = r.cookies.with(response.Visit.Cookies)
+		r.learnTokens(response, values)
 	}
 	if response.DeniesAccess() && !r.isVisitor && !r.isLoggingIn && (len(r.headers.References()) > 0 || setup.login() >= 0) {
 		r.noteDenial(used)
@@ -165,6 +165,9 @@ func (r *requester) send(ctx context.Context, n *nodes.Node, t *template.Templat
 	r.last.Node = n.Name()
 	r.last.Request, r.last.Response = s.LastExchange()
 	r.last.Request += slices.Concat(r.headers, t.Headers).Describe(r.sending.filled)
+	if len(r.references) > 0 {
+		r.last.Request = r.Secrets.Redact(r.last.Request)
+	}
 	if err != nil && r.last.Response == "" {
 		transcriptIn(ctx).add(Exchange{Node: r.last.Node, Request: r.last.Request, Response: err.Error()})
 	} else {

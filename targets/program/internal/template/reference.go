@@ -32,6 +32,8 @@ type Reference struct {
 	Source string
 	Name   string // SOURCE:PATH, which is its key in [Values]
 	pick   *pick
+
+	isCredential bool
 }
 
 // References returns the template's references.

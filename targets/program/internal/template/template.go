@@ -113,6 +113,7 @@ func Parse(name, source string, protocol Protocol, placeholders []string) (*Temp
 	}
 	t.uses = p.used
 	t.references = p.references
+	t.markCredentials()
 	return t, nil
 }
 
