@@ -70,6 +70,9 @@ func (in *inspection) choose(ctx context.Context) (c choice, err error) {
 	if err := in.checkNoneFailed(ctx); err != nil {
 		return c, err
 	}
+	if err := in.checkWorkersRun(ctx); err != nil {
+		return c, err
+	}
 	if err := in.checkEntryListens(ctx); err != nil {
 		return c, err
 	}

@@ -180,6 +180,8 @@ func (in *inspection) isSettled(s *server) bool {
 		return waited > cmp.Or(in.Plan.StartTimeout, jobTimeout)
 	case s.seen.HasExited, in.isIgnored(s), isIdle(s.Container) && !listens:
 		return true
+	case in.mayEnterRestartLoop(s):
+		return false
 	case s.datastore != nil && s.facts == nil && s.isRejection(s.failure):
 		return time.Since(s.identified) > in.rejectionTimeout(s)
 	case s.datastore != nil:

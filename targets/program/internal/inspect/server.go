@@ -36,6 +36,8 @@ type server struct {
 	secured   []int          // the ports that expect TLS
 	peerPorts []int          // those that speak a datastore's protocol, but not to clients
 
+	hasEverFailed bool // it has been seen with an exit code other than 0
+
 	datastore  *nodes.Protocol // nil unless it speaks the protocol of one
 	port       int             // of that protocol
 	identified time.Time       // or when a job last finished, if that was later
@@ -103,6 +105,7 @@ func (in *inspection) observe(ctx context.Context, s *server) error {
 	if seen.Restarts > s.seen.Restarts {
 		s.restarted = time.Now()
 	}
+	s.hasEverFailed = s.hasEverFailed || seen.ExitCode != 0
 	s.seen = seen
 	s.contacted = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.contacted, seen.Contacted))))
 	if s.datastore == nil && !in.isIgnored(s) {
