@@ -173,9 +173,27 @@ func (x *tokenIndex) continuation(earlier, text string) (length int, placeholder
 	return 0, ""
 }
 
-// escape matches an ASCII character that is escaped once or twice for a URL, JSON or HTML. The groups are its code in hexadecimal and in
-// decimal, and a slash.
-var escape = regexp.MustCompile(`(?:%(?:25)*|\\+u00|\\+x|&#[xX])([2-7][[:xdigit:]]);?|&#(\d\d|1[01]\d|12[0-6]);|\\+(/)`)
+// escape matches an ASCII character that is escaped once or twice for a URL, JSON or HTML. Its groups are the character's code in
+// hexadecimal, the same in HTML, and the code in decimal. Without any, the character is a slash.
+var escape = regexp.MustCompile(`^(?:(?:%(?:25)?|\\{1,2}(?:u00|x))([2-7][[:xdigit:]])|&#[xX]([2-7][[:xdigit:]]);|&#(\d\d|1[01]\d|12[0-6]);|\\{1,3}/)`)
+
+// decodeEscape returns the character that the start of a text stands for. The length is 0 if that is no escape.
+func decodeEscape(text string) (character byte, length int) {
+	const longestEscape = len(`\\u002b`)
+	match := escape.FindStringSubmatch(text[:min(len(text), longestEscape)])
+	if match == nil {
+		return 0, 0
+	}
+
+	// The expression has checked the digits.
+	code := uint64('/')
+	if hexadecimal := match[1] + match[2]; hexadecimal != "" {
+		code, _ = strconv.ParseUint(hexadecimal, 16, 8)
+	} else if decimal := match[3]; decimal != "" {
+		code, _ = strconv.ParseUint(decimal, 10, 8)
+	}
+	return byte(code), len(match[0])
+}
 
 // unescaped is a text without escapes. A pattern lists the spellings of each character, which would take too much memory for tokens.
 type unescaped struct {
@@ -187,26 +205,20 @@ type unescaped struct {
 type shift struct{ from, by int }
 
 func unescape(escaped string) (plain unescaped) {
-	if !strings.ContainsAny(escaped, `%\&`) {
-		return unescaped{text: escaped}
-	}
 	var out strings.Builder
 	covered := 0
-	for _, match := range escape.FindAllStringSubmatchIndex(escaped, -1) {
-		code, end := uint64('/'), match[1]
-		switch {
-		case match[2] >= 0:
-			code, _ = strconv.ParseUint(escaped[match[2]:match[3]], 16, 8) // it has two digits
-			if escaped[match[0]] != '&' {
-				end = match[3] // the semicolon is not part of the escape
-			}
-		case match[4] >= 0:
-			code, _ = strconv.ParseUint(escaped[match[4]:match[5]], 10, 8) // it is below 127
+	for at, c := range []byte(escaped) {
+		if at < covered || c != '%' && c != '\\' && c != '&' {
+			continue
 		}
-		out.WriteString(escaped[covered:match[0]])
-		out.WriteByte(byte(code))
-		covered = end
-		plain.shifts = append(plain.shifts, shift{from: out.Len(), by: end - out.Len()})
+		character, length := decodeEscape(escaped[at:])
+		if length == 0 {
+			continue
+		}
+		out.WriteString(escaped[covered:at])
+		out.WriteByte(character)
+		covered = at + length
+		plain.shifts = append(plain.shifts, shift{from: out.Len(), by: covered - out.Len()})
 	}
 	plain.text = out.String() + escaped[covered:]
 	return plain

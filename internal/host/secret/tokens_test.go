@@ -72,3 +72,13 @@ func BenchmarkALogWithManyTokens(b *testing.B) {
 		x.replace(line)
 	}
 }
+
+func TestLearnKeepsFewPatterns(t *testing.T) {
+	for n := range 2 * maxPatterns {
+		Learn(numberedToken(n), "{t}")
+	}
+	last := numberedToken(2*maxPatterns - 1)
+	if got := New().Redact(numberedToken(0) + " " + last); got != "{t} {t}" || isLearned[last] {
+		t.Errorf("got %s, with %d patterns", got, len(isLearned))
+	}
+}
