@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
@@ -91,6 +92,13 @@ func TestAHopelessStartEndsWithItsCause(t *testing.T) {
 			w.expect("JOB='"+c.job+"' "+runNatively+c.flags, exitcode.Environment, c.want)
 		})
 	}
+}
+
+func TestAWorkerThatExitsEndsTheStart(t *testing.T) {
+	w := newWorkspace(t, "", "redis")
+	t.Parallel()
+	w.write("compose.yaml", strings.Replace(storeAndJob, "setup:", "worker:", 1))
+	w.expect("JOB='echo no-queue' "+runNatively, exitcode.Environment, "worker exited .* no-queue .* --wait-for worker")
 }
 
 func TestARejectedStatementEndsTheStart(t *testing.T) {
