@@ -14,8 +14,9 @@
 //   - A node's data is on a volume, which [nodes.Node.Wipe] empties. If Env.DiskLimit is set, the volumes are in memory and can be
 //     filled. If Env.DisksForget is set, an additional container for each node mounts a file system that simulates power loss
 //     (disk.go).
-//   - The harness connects only to 127.0.0.1, where the client and agent ports are published. If the harness itself runs in a
-//     container, it joins the cluster's network instead. It contacts another machine only to pull an image.
+//   - The harness connects to a node's own address if the cluster's bridge is on its machine, or if it runs in a container itself and
+//     has joined the cluster's network. Otherwise it connects to 127.0.0.1, where the client and agent ports are published
+//     (addresses.go). It contacts another machine only to pull an image.
 //   - Package images finds, pulls and builds images. Package engine finds the Docker engine.
 //
 // Nothing outlives a run. Every Docker object is labelled with its cluster, and Stop removes the objects whatever their state. If the

@@ -45,6 +45,8 @@ type docker struct {
 	surveyors    sync.Map // the id of a waiting helper container, by the id of the process that it surveys
 	squeezed     sync.Map // has the ids of the processes that have been seen with less memory than the engine has
 	storage      storage
+
+	ignoresBridge bool // set by tests, to connect as with Docker Desktop or a rootless engine
 }
 
 // Open connects to the engine, starts the reaper before anything is created there, finds the images and creates the

@@ -17,6 +17,11 @@ func StartWithIPv6(ctx context.Context, env harness.Env, spec nodes.Spec) (harne
 	return nodes.Start(ctx, dockerWithIPv6{&docker{}}, env, spec)
 }
 
+// StartWithoutBridge is Start on an engine whose nodes can be reached only through published ports.
+func StartWithoutBridge(ctx context.Context, env harness.Env, spec nodes.Spec) (harness.Cluster, error) {
+	return nodes.Start(ctx, &docker{ignoresBridge: true}, env, spec)
+}
+
 type dockerWithIPv6 struct{ *docker }
 
 func (d dockerWithIPv6) Open(ctx context.Context, j nodes.Job) (versions map[string]string, err error) {

@@ -1,7 +1,6 @@
 package containers
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -15,7 +14,6 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
 	dockernet "github.com/moby/moby/api/types/network"
-	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
@@ -177,36 +175,6 @@ var serverCapabilities = []string{"CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "SE
 // from its own defaults, and refuses to compress a single file, so compression has to be turned off explicitly.
 func boundedLog() container.LogConfig {
 	return container.LogConfig{Type: "json-file", Config: map[string]string{"max-size": logLimit, "max-file": "1", "compress": "false"}}
-}
-
-// readAddresses reads the address of a sandbox, and those at which its ports can be reached from here.
-func (d *docker) readAddresses(ctx context.Context, node string, n *nodes.Place) error {
-	network := d.networkName(d.attachmentsOf(node)[0].Network)
-	seen, err := d.conn.docker.ContainerInspect(ctx, n.Sandbox, client.ContainerInspectOptions{})
-	if err != nil {
-		return err
-	}
-	if at := seen.Container.NetworkSettings.Networks[network]; at != nil {
-		n.Address = cmp.Or(at.IPAddress, at.GlobalIPv6Address)
-	}
-	if !n.Address.IsValid() {
-		return fmt.Errorf("the container has no address on network %s", network)
-	}
-	n.Addresses = map[int]string{}
-	for port, bindings := range seen.Container.NetworkSettings.Ports {
-		for _, b := range bindings {
-			n.Addresses[int(port.Num())] = "127.0.0.1:" + b.HostPort
-		}
-	}
-	for _, port := range d.publishedPorts(node) {
-		if d.conn.engine.Container != "" {
-			n.Addresses[port] = netip.AddrPortFrom(n.Address, uint16(port)).String()
-		}
-		if n.Addresses[port] == "" {
-			return fmt.Errorf("port %d was not published on 127.0.0.1", port)
-		}
-	}
-	return nil
 }
 
 // MakeProcess creates the container of a process in the network namespace of its node's sandbox.

@@ -18,7 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// Dial connects to a published port.
+// Dial connects to a port of a node: see [docker.readAddresses].
 func (d *docker) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "tcp", address)
 }

@@ -37,6 +37,7 @@ type deployment struct {
 	endRunning context.CancelFunc
 	watched    context.Context // ends with running, or earlier when exits are no longer reported
 	unwatch    context.CancelFunc
+	failing    sync.Once // reports capsize's own failure to connect
 	stopping   sync.Once
 	stopErr    error
 

@@ -74,7 +74,7 @@ func (n *Node) Name() string { return n.name }
 // Cluster returns the cluster that the node belongs to.
 func (n *Node) Cluster() *Cluster { return n.cluster }
 
-// Address returns the address of a client port, like 127.0.0.1:32768. Restarts do not change it.
+// Address returns the address of a client port, like 172.18.0.2:2379 or 127.0.0.1:32768. Restarts do not change it.
 func (n *Node) Address(port int) string { return n.place.Addresses[port] }
 
 // IP returns the address at which the other nodes reach this one, for servers that accept no host names. Restarts do not change it.
@@ -100,6 +100,7 @@ func (n *Node) DialPort(ctx context.Context, port int) (net.Conn, error) {
 	}
 	conn, err := n.cluster.host.Dial(ctx, address)
 	if err != nil {
+		n.checkOwnFailure(ctx, port, err)
 		return nil, fmt.Errorf("%w: cannot connect to %s: %w", harness.ErrNotApplied, n.name, err)
 	}
 	return conn, nil
