@@ -6,33 +6,53 @@ import (
 	"github.com/capsize-dev/capsize/internal/logs/crash"
 )
 
-// maskNames gives one identity to the crashes of a target that differ only in names: see [crash.Patterns]. It changes the runs, but not
-// the observations that they share with their copies.
+// maskNames gives one identity to the crashes of a target that differ only in names: see [crash.Supersedes] and [crash.Patterns]. It
+// changes the runs, but not the observations that they share with their copies.
 func maskNames(history []Run) {
 	for _, runs := range runsByTarget(history) {
 		runs, _ = partition(runs, func(r *Run) bool { return r.Failed() && r.Observed != nil })
-		patterns := crash.Patterns(independentCrashes(runs))
-		if len(patterns) == 0 {
-			continue
-		}
-		masked := func(id Identity) Identity {
-			if pattern := patterns[id.Detail()]; pattern != "" {
-				return identityOf(id.Kind(), pattern)
-			}
-			return id
-		}
+		renameCrashes(runs, successors(independentCrashes(runs)))
+		renameCrashes(runs, crash.Patterns(independentCrashes(runs)))
+	}
+}
 
-		for _, r := range runs {
-			all := slices.Clone(*r.Observed)
-			for i, o := range all {
-				all[i].Identity = masked(o.Identity)
-				all[i].SymptomOf = masked(o.SymptomOf)
-				if o.Formerly == "" && all[i].Identity != o.Identity {
-					all[i].Formerly = o.Identity
-				}
-			}
-			r.Observed = new(distinct(all))
+// successors maps each description that still has the random name of a file to the description that masks it, if a run has that one.
+func successors(descriptions []string) map[string]string {
+	slices.Sort(descriptions)
+	descriptions = slices.Compact(descriptions)
+
+	found := map[string]string{}
+	for _, earlier := range descriptions {
+		supersedes := func(description string) bool { return crash.Supersedes(description, earlier) }
+		if at := slices.IndexFunc(descriptions, supersedes); at >= 0 {
+			found[earlier] = descriptions[at]
 		}
+	}
+	return found
+}
+
+// renameCrashes replaces the descriptions that are keys of a map.
+func renameCrashes(runs []*Run, replacements map[string]string) {
+	if len(replacements) == 0 {
+		return
+	}
+	renamed := func(id Identity) Identity {
+		if description := replacements[id.Detail()]; description != "" {
+			return identityOf(id.Kind(), description)
+		}
+		return id
+	}
+
+	for _, r := range runs {
+		all := slices.Clone(*r.Observed)
+		for i, o := range all {
+			all[i].Identity = renamed(o.Identity)
+			all[i].SymptomOf = renamed(o.SymptomOf)
+			if o.Formerly == "" && all[i].Identity != o.Identity {
+				all[i].Formerly = o.Identity
+			}
+		}
+		r.Observed = new(distinct(all))
 	}
 }
 

@@ -53,7 +53,8 @@ func (id Identity) split() (kind, detail string) {
 func (id Identity) Describes(f harness.Finding) bool { return id.describes(observationOf(f)) }
 
 func (id Identity) describes(o Observation) bool {
-	return crash.Matches(string(id), string(o.Identity)) || o.Formerly != "" && id == o.Formerly
+	wasItsName := o.Formerly != "" && id == o.Formerly || crash.Supersedes(string(o.Identity), string(id))
+	return wasItsName || crash.Matches(string(id), string(o.Identity))
 }
 
 // inconclusive is the kind of the identities of unknown verdicts.

@@ -67,6 +67,21 @@ func TestACrashWithAnotherNameInEachRunIsOneFailure(t *testing.T) {
 	wantLast(t, State{}, exitcode.Violation, "First seen in db: crash.", first, nightOf(2, 10, times(1, "crash:two leases for joe:renew")))
 }
 
+func TestACrashThatWasStoredWithARandomFileNameStaysKnown(t *testing.T) {
+	crash := func(description string) harness.Finding { return harness.Finding{Name: "crash", Crash: description} }
+	const stored, masked = "panic: open qzkxwvbn.job: file exists, in spool.Put", "panic: open N file exists, in spool.Put"
+	old, first := nightWith(1, 50, crash(stored)), nightWith(2, 50, crash(masked))
+	if n := wantLast(t, State{}, exitcode.Valid, oneKnown, old, first); len(n.Fixed) > 0 {
+		t.Errorf("the old name counts as fixed: %+v", n.Fixed)
+	}
+	for _, key := range []string{stored, "panic: open NAME: file exists, in spool.Put"} {
+		wantLast(t, accepting("crash ("+key+")"), exitcode.Valid, oneKnown, first)
+	}
+
+	fixedName := nightWith(1, 50, crash("panic: open manifest: file exists, in spool.Put"))
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: crash.", fixedName, first)
+}
+
 func TestAnUpgradeKeepsCrashesAndSymptomsKnown(t *testing.T) {
 	crash := func(now, formerly string) harness.Finding {
 		return harness.Finding{Name: "crash", Crash: now, FormerCrash: formerly}

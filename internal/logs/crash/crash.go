@@ -1,8 +1,8 @@
 // Package crash tells a server's crashes and warnings apart by their message, and a crash also by its place in the code.
 //
-// A description has no names, numbers, addresses, dates or directories. It is therefore the same in each run that has the crash, on each
+// A description has no names, random file names, numbers, addresses, dates or directories. It is therefore the same in each run that has the crash, on each
 // node and host, and after changes that only move the code to other lines. Likewise, two runs that execute the same logging statement have
-// the same template of a warning.
+// the same template of a warning. [IsRefusal] tells a crash from a server that refuses to start.
 package crash
 
 import (
@@ -50,7 +50,10 @@ type report struct {
 	source         string // the code that has raised it, if that was printed
 }
 
-func (r report) String() string { return located(mask(withoutNames(r.message, r.source)), r.place) }
+func (r report) String() string {
+	message := withoutNames(withRandomFilesAsNumbers(r.message), r.source)
+	return located(mask(message), r.place)
+}
 
 const beforePlace = ", in "
 
@@ -125,8 +128,8 @@ func exceptionIn(lines []string) report {
 func fatalMessageIn(lines []string) string {
 	from, to := nodelog.FatalLines(lines)
 	for _, line := range lines[from:to] {
-		if message := messageOf(line); message != "" {
-			return withoutNames(message, "")
+		if message := templateOf(line); message != "" {
+			return message
 		}
 	}
 	return ""
@@ -137,7 +140,7 @@ func fatalMessageIn(lines []string) string {
 func lastWordsIn(lines []string) string {
 	var last, plain string
 	for _, line := range slices.Backward(lines) {
-		message := withoutNames(messageOf(line), "")
+		message := templateOf(line)
 		level := nodelog.LevelOf(line)
 		switch {
 		case message == "" || level == nodelog.Info:
@@ -150,6 +153,11 @@ func lastWordsIn(lines []string) string {
 		last = cmp.Or(last, message)
 	}
 	return last
+}
+
+// templateOf is [messageOf] without names.
+func templateOf(line string) string {
+	return withoutNames(messageOf(withRandomFilesAsNumbers(line)), "")
 }
 
 // messageOf returns the masked message of a line, or "" if it only announces the exit.

@@ -2,6 +2,7 @@ package crash
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
@@ -28,4 +29,39 @@ func DescribeAsBefore(excerpt, ending string) string {
 		}
 	}
 	return ending
+}
+
+// Supersedes reports whether a description has N where an otherwise equal one has a random name or NAME. Earlier releases kept the random
+// names of files unless they had a digit. Both texts may be part of a longer one, such as an identity.
+func Supersedes(description, earlier string) bool {
+	if description == earlier || !strings.Contains(description, anyNumber) {
+		return false
+	}
+
+	fields := strings.Split(description, " ")
+	earlierFields := strings.Split(earlier, " ")
+	hasMasked := false
+	for i, field := range earlierFields {
+		if rest, isCut := strings.CutPrefix(strings.Join(earlierFields[i:], " "), "…"); isCut && hasMasked {
+			return strings.HasSuffix(description, rest) // without the name, more of the message fits
+		}
+		switch {
+		case i == len(fields):
+			return false
+		case i > 0 && isMaskedAs(fields[i], field):
+			hasMasked = true
+		case !Matches(field, fields[i]):
+			return false
+		}
+	}
+	return hasMasked && len(fields) == len(earlierFields)
+}
+
+// isMaskedAs reports whether a word becomes another one if the names in it are masked as those of files.
+func isMaskedAs(masked, word string) bool {
+	if masked == word {
+		return false
+	}
+	word = strings.ReplaceAll(word, anyName, "0")
+	return MaskNumbers(pathOrName.ReplaceAllStringFunc(word, replaceRandomNames)) == masked
 }
