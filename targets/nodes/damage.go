@@ -50,6 +50,7 @@ func (n *Node) DamageDisk(ctx context.Context, d harness.Damage) (did string, er
 		return "", fmt.Errorf("cannot damage %s: the node must be stopped first", n.name)
 	}
 
+	n.reportEarlierFailures(ctx)
 	request := damage.Request{Truncate: d.Truncate, Pattern: d.Pattern, Seed: d.Seed, Spare: n.configFiles()}
 	result, err := n.cluster.host.(injector.Damager).DamageDisk(ctx, n.name, request)
 	switch {

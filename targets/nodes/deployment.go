@@ -28,6 +28,8 @@ type deployment struct {
 	damaged     sync.Map          // has the names of the nodes with damaged files
 	panicked    sync.Map          // has the ids of the processes whose exit was reported with a failure from their log
 
+	quoted quotedFailures
+
 	mu       sync.Mutex // guards versions
 	versions map[string]string
 
@@ -47,6 +49,7 @@ type deployment struct {
 // newDeployment returns a deployment of which nothing has been created yet, and the job for its host.
 func newDeployment(h Host, env harness.Env, roles []Role) (*deployment, Job) {
 	d := &deployment{id: newID(), env: withDefaults(env), host: h, versions: map[string]string{}}
+	d.env.Event = d.quoted.observe(d.env.Event)
 	d.running, d.endRunning = context.WithCancel(context.Background())
 	d.watched, d.unwatch = context.WithCancel(d.running)
 

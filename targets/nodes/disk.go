@@ -57,6 +57,7 @@ func (n *Node) FillDisk(ctx context.Context) error {
 	if err := n.requireDiskLimit(); err != nil {
 		return err
 	}
+	n.reportEarlierFailures(ctx)
 	return n.machine.FillDisk(ctx)
 }
 

@@ -30,6 +30,7 @@ func (n *Node) FailDisk(ctx context.Context, op harness.DiskOperation) error {
 	if err := n.CanFailDisk(); err != nil {
 		return err
 	}
+	n.reportEarlierFailures(ctx)
 	return n.countDiskFailure(ctx, op, 1)
 }
 

@@ -16,7 +16,10 @@ var _ harness.DiskHanger = (*Node)(nil)
 func (n *Node) CanHangDisk() error { return n.machine.CanHangDisk() }
 
 // HangDisk blocks every sync of the node's disk. A disk that was blocked several times must be revived as often.
-func (n *Node) HangDisk(ctx context.Context) error { return n.machine.HangDisk(ctx) }
+func (n *Node) HangDisk(ctx context.Context) error {
+	n.reportEarlierFailures(ctx)
+	return n.machine.HangDisk(ctx)
+}
 
 // ReviveDisk undoes one HangDisk.
 func (n *Node) ReviveDisk(ctx context.Context) error { return n.machine.ReviveDisk(ctx) }

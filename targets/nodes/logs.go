@@ -9,11 +9,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/capsize-dev/capsize/internal/logs/crash"
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
@@ -116,13 +118,14 @@ func tailOf(log string, lines int) []string {
 	return nodelog.Tail(strings.Split(strings.TrimSuffix(printable(log), "\n"), "\n"), lines)
 }
 
-// exitMessage returns the first line of a failure in a log, or else the complaint that precedes a usage text, or else "".
+// exitMessage returns the message of a failure in a log, or else the complaint that precedes a usage text, or else "".
 func exitMessage(log string) string {
 	var message, previous string
-	for line := range strings.Lines(log) {
-		line = strings.TrimRight(line, " \n")
+	lines := strings.Split(log, "\n")
+	for i, line := range lines {
+		line = strings.TrimRight(line, " ")
 		if nodelog.Marker(line) != "" {
-			return nodelog.Shorten(line, maxComplaint)
+			return nodelog.Shorten(crash.PanicMessage(lines[i:]), maxComplaint)
 		}
 		isUsage := strings.HasPrefix(strings.ToLower(line), "usage")
 		if message == "" && isUsage && complaint.MatchString(previous) {
@@ -131,6 +134,22 @@ func exitMessage(log string) string {
 		previous = cmp.Or(line, previous)
 	}
 	return message
+}
+
+// nodeException matches an exception of Node.js with its first frame. Its stack and its properties follow.
+var nodeException = regexp.MustCompile(`(?m)^(\w*Error\b.*)\n    at `)
+
+// fatalLine returns the line near the end of a log that has the level fatal or an exception of Node.js, or "".
+func fatalLine(log string) string {
+	const nearEnd = 50 // lines, which leave room for a stack and a cleanup
+	lines := tailOf(log, nearEnd)
+	if from, to := nodelog.FatalLines(lines); from < to {
+		return strings.TrimSpace(lines[from])
+	}
+	if found := nodeException.FindAllStringSubmatch(strings.Join(lines, "\n"), -1); found != nil {
+		return found[len(found)-1][1]
+	}
+	return ""
 }
 
 // quoteLog indents a part of a log for an error message.

@@ -49,6 +49,7 @@ type Node struct {
 	restarted sync.Map
 
 	upgraded atomic.Bool
+	searched atomic.Bool // see reportEarlierFailures
 	failures diskFailures
 	kills    unreportedKills
 	surveys  surveys
@@ -321,6 +322,9 @@ func (n *Node) CanSqueeze(s harness.Squeeze) error {
 func (n *Node) Squeeze(ctx context.Context, s harness.Squeeze) error {
 	if err := n.CanSqueeze(s); err != nil {
 		return err
+	}
+	if s.Memory > 0 {
+		n.reportEarlierFailures(ctx)
 	}
 	return n.act(func(id string) error { return n.cluster.host.Limit(ctx, id, s) })
 }

@@ -36,6 +36,8 @@ func TestAFailedStartShowsTheServersMessage(t *testing.T) {
 	}{
 		"panic: nil map":                    {"\n\ngoroutine 1 [running]:\n", 3},
 		"flag provided but not defined: -x": {"\nUsage of server:\n", 0},
+		"FATAL the kernel is too new":       {"\nINFO closing\n", 0},
+		"Error: DATABASE_URL is not set":    {"\n    at main (/app.js:1:7)\n", 0},
 	} {
 		f, seen := newFake(t), make(chan harness.Event, 20)
 		f.fails = true

@@ -215,12 +215,17 @@ func (n *Node) startupExit(ctx context.Context, p process, state State) error {
 	defer cancel()
 	log, _ := n.cluster.summarizeLog(ctx, p.id, state.Started) // the tail says so if the log is unreadable
 	const visibleLines = 4                                     // in a short report
-	if message := exitMessage(printable(log)); !strings.Contains(nodelog.LastLines(tail.text, visibleLines), message) {
+	message := exitMessage(printable(log))
+	exception := nodelog.JavaException(tailOf(log, visibleLines))
+	if message == "" && exception == "" {
+		message = nodelog.Shorten(fatalLine(log), maxComplaint)
+	}
+	if !strings.Contains(nodelog.LastLines(tail.text, visibleLines), message) {
 		err = fmt.Errorf("%w: %s", err, message)
 		if !strings.Contains(tail.text, message) {
 			tail = quotedLog{text: quoteLog(message+"\n…").text + "\n" + tail.text, hasLines: true}
 		}
-	} else if exception := nodelog.JavaException(tailOf(log, visibleLines)); exception != "" {
+	} else if exception != "" {
 		err = fmt.Errorf("%w: %s", err, nodelog.Shorten(exception, maxComplaint))
 	}
 	return withLog{exitError{err, state.ExitCode, n}, tail}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"sync"
 )
@@ -131,7 +130,7 @@ func (l *Log) omit(from, to int64, limit int) (text []byte, next int64) {
 			return text, from
 		}
 		text = appendGap(text, f.start-from)
-		text = append(text, strings.Join(slices.Concat(f.lead, f.Lines), "\n")+"\n"...)
+		text = append(text, f.Text()+"\n"...)
 		from = f.end
 	}
 	return appendGap(text, to-from), max(from, to)

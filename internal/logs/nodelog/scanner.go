@@ -3,6 +3,7 @@ package nodelog
 import (
 	"bytes"
 	"slices"
+	"strings"
 )
 
 // These limits bound the memory of a Scanner, whatever it reads.
@@ -22,6 +23,9 @@ type Failure struct {
 	lead       []string // the lines before the header that belong to the form
 	start, end int64    // offsets in the stream
 }
+
+// Text returns the failure as the process wrote it.
+func (f Failure) Text() string { return strings.Join(slices.Concat(f.lead, f.Lines), "\n") }
 
 // Excerpt returns the failure with its header first. The place that Python prints before the header therefore follows it.
 func (f Failure) Excerpt() []string {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -109,8 +110,11 @@ func crashFinding(cause string, events []record.Event, rec facts.Record) record.
 	default:
 		f.Name = "failure in a log"
 		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
-		// A later event comes from the search of the logs at the end of the run, so its time says nothing.
-		if e.At >= 0 && e.At < rec.History.Duration() {
+		switch {
+		case wasFoundBeforeFault(e, rec.History.Strikes):
+			f.At = e.At
+			f.Explanation = fmt.Sprintf("The process on %s reported the failure before %s.", e.Node, prose.At(e.At))
+		case e.At >= 0 && e.At < rec.History.Duration(): // a later one is from the search at the end of the run, so its time says nothing
 			f.At = e.At
 			f.Explanation = fmt.Sprintf("The process on %s reported the failure at %s.", e.Node, prose.At(e.At))
 			f.Faults = checking.FaultsDuring(rec.History.Strikes, e.At, e.At)
@@ -121,6 +125,14 @@ func crashFinding(cause string, events []record.Event, rec facts.Record) record.
 		f.Summary += fmt.Sprintf(" (and %d more with the same cause)", len(events)-1)
 	}
 	return f
+}
+
+// wasFoundBeforeFault reports whether an event comes from the search of a log that precedes a fault which would excuse its failure.
+func wasFoundBeforeFault(e record.Event, strikes []history.Strike) bool {
+	return slices.ContainsFunc(strikes, func(s history.Strike) bool {
+		isExcuse := s.MayEnd && slices.Contains(s.Nodes, e.Node) || slices.Contains(s.Damaged, e.Node)
+		return isExcuse && s.Began <= e.At && e.At <= s.Start
+	})
 }
 
 // causeOf returns the first line of a panic, or how the process ended. For a child process it returns both.

@@ -3,9 +3,12 @@ package rules
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/logs/crash"
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -18,40 +21,37 @@ func endsProcess(e record.Event) bool { return showsFailure(e) || e.Kind == reco
 var refusalToStart = &Rule{
 	ID:    "refusal-to-start",
 	Stage: Screen,
-	Doc: "A server that exits before the load may only have rejected its configuration. If the cluster then started, the exit counts " +
-		"only with a failure in the log, or if it is the crash of a child process. If the cluster did not start, the exit counts only " +
-		"with a panic or a sanitizer's report, whose message names neither an error of the setup, such as a missing file, nor one of " +
-		"the run's options.",
+	Doc: "A server that exits before the load may only have refused to start. A fatal log line without a backtrace is such a refusal. So " +
+		"is a panic that the program raises itself about its setup, such as a missing file or environment variable, its configuration or " +
+		"one of the run's options. If the cluster did not start, only another panic or a sanitizer's report counts. If it started, every " +
+		"failure in the log and every crash of a child process counts, except a refusal after which the server was started again.",
 	Remedy: remedy.Textf("read the node's log, and check the server's command and options"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {
-			return showsFailure(e) && isBeforeLoad(e, p.Record) && !isStartupFailure(e, p.Info)
+			return showsFailure(e) && isBeforeLoad(e, p.Record) && !isStartupFailure(e, p.Record)
 		})
 	},
 }
 
-// isStartupFailure reports whether a crash or a logged failure before the load is a bug. A server that refuses to start may only have
-// rejected its configuration, and many do that with an assertion, or with a panic that quotes the cause.
-func isStartupFailure(e record.Event, info record.RunInfo) bool {
+// isStartupFailure reports whether a crash or a logged failure before the load is a bug. Many servers refuse to start with an assertion,
+// or with a panic that quotes the cause.
+func isStartupFailure(e record.Event, rec facts.Record) bool {
 	kind := nodelog.KindOf(e.Log)
-	if info.Error == "" {
-		return kind != nodelog.NoFailure || e.Kind == record.ChildCrashed
+	isRefusal := crash.IsRefusal(e.Log, e.Text, record.OptionsIn(rec.Info.Target).Names())
+	if rec.Info.Error != "" {
+		return (kind == nodelog.Panic || kind == nodelog.Sanitizer) && !isRefusal
 	}
-	line, _, _ := strings.Cut(e.Log, "\n")
-	return (kind == nodelog.Panic || kind == nodelog.Sanitizer) && !blamesSetup(line, info)
+
+	wasOvercome := isRefusal && e.Kind == record.NodeCrashed && !staysDown(e, rec.Events)
+	return (kind != nodelog.NoFailure || e.Kind == record.ChildCrashed) && !wasOvercome
 }
 
-// setupErrors are the errors that a server gets if its command does not suit the node, or if it was built without cgo.
-var setupErrors = []string{
-	"read-only file system", "no such file or directory", "permission denied", "address already in use", "cannot assign requested address",
-	"flag provided but not defined", "unknown flag", "cgo_enabled=0", "requires cgo", "without cgo", "needs cgo",
-}
-
-// blamesSetup reports whether the message of a panic has one of setupErrors, or names an option that the user gave the server.
-func blamesSetup(message string, info record.RunInfo) bool {
-	fold := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "-", "_")) }
-	isNamed := func(phrase string) bool { return strings.Contains(fold(message), fold(phrase)) }
-	return slices.ContainsFunc(setupErrors, isNamed) || slices.ContainsFunc(record.OptionsIn(info.Target).Names(), isNamed)
+// latestTime returns the latest time at which an event can have happened. A failure was in a log before the search that found it.
+func latestTime(e record.Event) time.Duration {
+	if e.Kind == record.NodeLogged {
+		return e.At - time.Nanosecond
+	}
+	return e.At
 }
 
 var failureOfDamagedNode = &Rule{
@@ -61,7 +61,7 @@ var failureOfDamagedNode = &Rule{
 	Remedy: remedy.Textf("read the node's log to see how it detected the damage"),
 	Apply: func(p *Pass) {
 		d := p.Damage()
-		p.Discount(func(e record.Event) bool { return endsProcess(e) && d.HadHit(e.Node, e.At) })
+		p.Discount(func(e record.Event) bool { return endsProcess(e) && d.HadHit(e.Node, latestTime(e)) })
 	},
 }
 
@@ -86,13 +86,16 @@ func assertsOnIOError(e record.Event, strikes []history.Strike) bool {
 var failureOfStarvedNode = &Rule{
 	ID:    "failure-of-starved-node",
 	Stage: Screen,
-	Doc: "A process may exit while a fault takes away its disk or its memory. A failure in its log is excused at any time of a run with " +
-		"such a fault on that node. That excuses neither a data race nor a failed assertion.",
+	Doc: "A process may exit while a fault takes away its disk or its memory. A failure in its log is excused unless it was there " +
+		"before the node's first such fault. That excuses neither a data race nor a failed assertion.",
 	Remedy: remedy.Textf("read the node's log to see how it handled the fault"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {
 			starves := func(s history.Strike) bool {
-				wasActive := s.Overlaps(e.At, e.At) || e.Kind == record.NodeLogged && s.Struck() // nothing says when it was logged
+				wasActive := s.Overlaps(e.At, e.At)
+				if e.Kind == record.NodeLogged { // nothing says how long ago it was logged
+					wasActive = s.Struck() && s.Start <= latestTime(e)
+				}
 				return s.MayEnd && wasActive && slices.Contains(s.Nodes, e.Node)
 			}
 			return endsProcess(e) && !nodelog.Unsound(e.Log) && slices.ContainsFunc(p.History.Strikes, starves)
