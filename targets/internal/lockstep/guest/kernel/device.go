@@ -47,6 +47,21 @@ func openDevice(kind deviceKind, flags int) uintptr {
 	return open(&device{openState: openState{flags: flags & syscall.O_ACCMODE}, kind: kind}, flags)
 }
 
+func isAssertionOutput(o object) bool {
+	d, isDevice := o.(*device)
+	return isDevice && d.kind == assertionsDevice
+}
+
+// managesOutputFile reports whether a call empties, positions, locks or syncs a file. An SDK takes its output for a regular file, and
+// silently discards all assertions if such a call fails. The output is always empty, because each write leaves it at once.
+func (c *call) managesOutputFile() bool {
+	switch c.trap {
+	case syscall.SYS_FTRUNCATE, syscall.SYS_LSEEK, syscall.SYS_FLOCK, syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
+		return true
+	}
+	return false
+}
+
 func (d *device) read(buffer []byte) (int, syscall.Errno) {
 	switch d.kind {
 	case zeroDevice:

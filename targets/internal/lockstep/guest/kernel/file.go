@@ -123,6 +123,9 @@ func (c *call) onFile() (uintptr, syscall.Errno) {
 	if d == nil {
 		return 0, syscall.EBADF
 	}
+	if isAssertionOutput(d.object) && c.managesOutputFile() {
+		return 0, 0
+	}
 	f, isFile := d.object.(*file)
 	if !isFile {
 		switch c.trap {

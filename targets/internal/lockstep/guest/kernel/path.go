@@ -297,8 +297,11 @@ func truncatePath(path string, size int64) syscall.Errno {
 	}
 
 	errno = syscall.EINVAL
-	if f, isFile := lookUp(int(fd)).object.(*file); isFile {
+	opened := lookUp(int(fd)).object
+	if f, isFile := opened.(*file); isFile {
 		errno = f.truncate(size)
+	} else if isAssertionOutput(opened) {
+		errno = 0
 	}
 	closeDescriptor(int(fd))
 	return errno

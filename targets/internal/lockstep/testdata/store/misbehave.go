@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"io"
 	"log"
 	"os"
 	"os/exec"
@@ -124,10 +126,31 @@ func spinOnAtomic(done *atomic.Bool) {
 	}
 }
 
+// openAssertions opens the output in each way in which a release of the SDK does, and in the other ways to start an empty file.
+func openAssertions(path string) (*os.File, error) {
+	for _, flag := range []int{os.O_APPEND, os.O_TRUNC} {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|flag, 0o644)
+		if err != nil {
+			return nil, err
+		}
+		file.Close()
+	}
+
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	_, err = file.Seek(0, io.SeekStart)
+	return file, errors.Join(err, file.Truncate(0), os.Truncate(path, 0), file.Sync())
+}
+
 // assert reports an assertion in the local output format of the Antithesis SDK. Like the SDK, it first declares the assertion with a
-// record that was not hit.
+// record that was not hit. It discards both records if it cannot open its output.
 func assert(kind, display, message string, condition bool) {
-	file := must(os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644))
+	file, err := openAssertions(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"))
+	if err != nil {
+		return
+	}
 	defer file.Close()
 	for _, hit := range []bool{false, true} {
 		check(json.NewEncoder(file).Encode(map[string]any{"antithesis_assert": map[string]any{
