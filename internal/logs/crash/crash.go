@@ -1,8 +1,8 @@
 // Package crash tells a server's crashes and warnings apart by their message, and a crash also by its place in the code.
 //
-// A description has no names, random file names, numbers, addresses, dates or directories. It is therefore the same in each run that has the crash, on each
-// node and host, and after changes that only move the code to other lines. Likewise, two runs that execute the same logging statement have
-// the same template of a warning. [IsRefusal] tells a crash from a server that refuses to start.
+// A description has no names, random file names, numbers, addresses, dates or directories. It is therefore the same in each run that has
+// the crash, on each node and host, and after changes that only move the code to other lines. Likewise, two runs that execute the same
+// logging statement have the same template of a warning. [IsRefusal] tells a crash from a server that refuses to start.
 package crash
 
 import (

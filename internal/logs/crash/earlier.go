@@ -38,28 +38,26 @@ func Supersedes(description, earlier string) bool {
 		return false
 	}
 
-	fields := strings.Split(description, " ")
-	earlierFields := strings.Split(earlier, " ")
 	hasMasked := false
-	for i, field := range earlierFields {
-		if rest, isCut := strings.CutPrefix(strings.Join(earlierFields[i:], " "), "…"); isCut && hasMasked {
-			return strings.HasSuffix(description, rest) // without the name, more of the message fits
+	for description != "" && earlier != "" {
+		if end, wasCut := strings.CutPrefix(earlier, "…"); wasCut && hasMasked { // without the name, more of the message fits
+			return strings.HasSuffix(description, end)
 		}
-		switch {
-		case i == len(fields):
-			return false
-		case i > 0 && isMaskedAs(fields[i], field):
+		var word, earlierWord string
+		word, description, _ = strings.Cut(description, " ")
+		earlierWord, earlier, _ = strings.Cut(earlier, " ")
+		if isMaskedAs(word, earlierWord) {
 			hasMasked = true
-		case !Matches(field, fields[i]):
+		} else if !Matches(earlierWord, word) {
 			return false
 		}
 	}
-	return hasMasked && len(fields) == len(earlierFields)
+	return hasMasked && description == earlier
 }
 
 // isMaskedAs reports whether a word becomes another one if the names in it are masked as those of files.
 func isMaskedAs(masked, word string) bool {
-	if masked == word {
+	if masked == word || !strings.Contains(masked, anyNumber) {
 		return false
 	}
 	word = strings.ReplaceAll(word, anyName, "0")

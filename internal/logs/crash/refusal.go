@@ -23,8 +23,8 @@ var (
 	// setting matches a word for a setting or the name of an environment variable, and objection matches what may be wrong with it.
 	setting = regexp.MustCompile(`(?i:\b(env|environment|config|configuration|settings?|flag|option)\b)|(^|\s)--[a-z]|` +
 		`\$[A-Z]{2,}|\b[A-Z][A-Z\d]*(_[A-Z\d]+)+\b|\b(PORT|HOST|DSN|TOKEN|SECRET|PASSWORD)\b`)
-	objection = regexp.MustCompile(`(?i)\b(missing|required|requires|unset|undefined|empty|invalid|unknown|malformed|bad|no|needs?|must|please|` +
-		`(not|n't) ?(be )?(set|defined|found|present|provided|specified|configured|given)|pars(e|ing)|load(ing)?|read(ing)?)\b`)
+	objection = regexp.MustCompile(`(?i)\b(missing|required|requires|unset|undefined|empty|invalid|unknown|malformed|bad|no|needs?|must|` +
+		`please|(not|n't) ?(be )?(set|defined|found|present|provided|specified|configured|given)|pars(e|ing)|load(ing)?|read(ing)?)\b`)
 	// unconfigured matches a complaint that needs no name, such as Rust's error for a missing environment variable.
 	unconfigured = regexp.MustCompile(`\bNotPresent\b|\b(must be|is not) (set|configured)\b`)
 )
