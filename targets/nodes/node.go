@@ -99,7 +99,7 @@ func (n *Node) DialPort(ctx context.Context, port int) (net.Conn, error) {
 	case n.down.Load():
 		return nil, fmt.Errorf("%w: %s is down", harness.ErrNotApplied, n.name)
 	}
-	conn, err := n.cluster.host.Dial(ctx, address)
+	conn, err := n.dial(ctx, address)
 	if err != nil {
 		n.checkOwnFailure(ctx, port, err)
 		return nil, fmt.Errorf("%w: cannot connect to %s: %w", harness.ErrNotApplied, n.name, err)

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/caller"
 	"github.com/capsize-dev/capsize/targets/internal/watched"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
@@ -288,7 +289,7 @@ var successLine = regexp.MustCompile(`^HTTP/1\.\d 2\d\d`)
 func roundTrip(by *http.Transport, request *http.Request) (_ *response, location *url.URL, err error) {
 	var conn *watched.Conn
 	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { conn = info.Conn.(*watched.Conn) }}
-	ctx := httptrace.WithClientTrace(request.Context(), trace)
+	ctx := httptrace.WithClientTrace(caller.Attach(request.Context()), trace)
 	received, err := by.RoundTrip(request.WithContext(ctx))
 	if err != nil && conn != nil && successLine.MatchString(conn.Head()) { // the headers could not be read
 		return nil, nil, conn.Blame(ctx, err)

@@ -4,15 +4,28 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/caller"
 )
 
-// This file tells capsize's own failures to connect from those of a node.
+// This file connects to nodes, and tells capsize's own failures to connect from theirs.
+
+// dial connects to one of the node's addresses, for no longer than the request that needs the connection. A simulated dial holds no
+// descriptor, and ending it early would change the history of a seed.
+func (n *Node) dial(ctx context.Context, address string) (net.Conn, error) {
+	if n.simulated == nil {
+		var release func()
+		ctx, release = caller.Rejoin(ctx)
+		defer release()
+	}
+	return n.cluster.host.Dial(ctx, address)
+}
 
 // shortages are the errors with which a connection fails if this machine lacks a resource.
 var shortages = []struct {
@@ -56,10 +69,11 @@ func shortageIn(err error) string {
 // refusal, so the server must have listened both before and after the attempt.
 func (n *Node) hasLostForwarder(ctx context.Context, port int) bool {
 	address, err := netip.ParseAddrPort(n.Address(port))
-	if err != nil || !address.Addr().IsLoopback() || !n.listensOn(ctx, port) {
+	isPublished := err == nil && address.Addr().IsLoopback()
+	if !isPublished || n.place.Agent == nil || !n.listensOn(ctx, port) { // only an agent can see behind the port
 		return false
 	}
-	conn, err := n.cluster.host.Dial(ctx, n.Address(port))
+	conn, err := n.dial(ctx, n.Address(port))
 	if err == nil {
 		_ = conn.Close()
 	}

@@ -9,8 +9,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/caller"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -20,7 +22,7 @@ const clientPort = 8080
 type refusingHost struct {
 	*fake
 	address   string
-	errors    []error // of the attempts to connect; the last one repeats
+	errors    []error // of the attempts to connect; the last one repeats, and without any they hang
 	listening []int
 }
 
@@ -31,7 +33,11 @@ func (h *refusingHost) MakeNode(ctx context.Context, node string) (nodes.Place, 
 	return place, err
 }
 
-func (h *refusingHost) Dial(context.Context, string) (net.Conn, error) {
+func (h *refusingHost) Dial(ctx context.Context, _ string) (net.Conn, error) {
+	if len(h.errors) == 0 {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	err := h.errors[0]
 	if len(h.errors) > 1 {
 		h.errors = h.errors[1:]
@@ -44,6 +50,33 @@ func (h *refusingHost) Dial(context.Context, string) (net.Conn, error) {
 }
 
 func (h *refusingHost) ListeningPorts(string) []int { return h.listening }
+
+func (h *refusingHost) start(t *testing.T, env harness.Env) *nodes.Node {
+	h.fake = newFake(t)
+	env.Nodes = 1
+	cluster, err := nodes.Start(t.Context(), h, env, nodes.Spec{
+		Processes: func(nodes.Member) []nodes.Process { return []nodes.Process{{Name: "server"}} },
+		Ports:     []int{clientPort},
+		Ready:     func(context.Context, *nodes.Node) error { return nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cluster.Stop(context.Background()) })
+	return cluster.(*nodes.Cluster).Node("n1")
+}
+
+func TestADetachedDialEndsWithItsRequest(t *testing.T) {
+	node := (&refusingHost{address: "192.0.2.1:8080"}).start(t, harness.Env{})
+	request, abandon := context.WithCancel(t.Context())
+	abandon()
+
+	detached, cancel := context.WithTimeout(context.WithoutCancel(caller.Attach(request)), time.Minute)
+	defer cancel()
+	if _, err := node.DialPort(detached, clientPort); !errors.Is(err, context.Canceled) {
+		t.Errorf("the error is %v", err)
+	}
+}
 
 func TestOnlyCapsizesOwnFailureToConnectEndsTheRun(t *testing.T) {
 	const published, direct = "127.0.0.1:32768", "192.0.2.1:8080"
@@ -64,23 +97,12 @@ func TestOnlyCapsizesOwnFailureToConnectEndsTheRun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var failures []string
-			c.host.fake = newFake(t)
-			env := harness.Env{Nodes: 1, Event: func(e harness.Event) {
+			env := harness.Env{Event: func(e harness.Event) {
 				if e.Kind == harness.ClientFailed {
 					failures = append(failures, e.Text)
 				}
 			}}
-			cluster, err := nodes.Start(t.Context(), &c.host, env, nodes.Spec{
-				Processes: func(nodes.Member) []nodes.Process { return []nodes.Process{{Name: "server"}} },
-				Ports:     []int{clientPort},
-				Ready:     func(context.Context, *nodes.Node) error { return nil },
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer func() { _ = cluster.Stop(context.Background()) }()
-
-			if _, err := cluster.(*nodes.Cluster).Node("n1").DialPort(t.Context(), clientPort); !errors.Is(err, harness.ErrNotApplied) {
+			if _, err := c.host.start(t, env).DialPort(t.Context(), clientPort); !errors.Is(err, harness.ErrNotApplied) {
 				t.Errorf("the error is %v", err)
 			}
 			if got := strings.Join(failures, "\n"); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
