@@ -37,8 +37,9 @@ func (t *invariantTrend) observe(failure *InvariantFailure, err error) {
 		t.isDecided = t.failure == nil || t.hasCleared
 		t.hasCleared = t.hasCleared || t.failure != nil
 	default:
-		hasShrunk := t.observeSize(failure.RowCount + strings.Count(failure.Output, "\n"))
-		isWhole := len(failure.Rows) == failure.RowCount // otherwise, another order of the same rows would look like progress
+		lines := strings.Count(failure.Output, "\n")
+		hasShrunk := t.observeSize(failure.RowCount + max(failure.OutputLines, lines))
+		isWhole := len(failure.Rows) == failure.RowCount && failure.OutputLines <= lines+1 // otherwise, another order of the same rows would look like progress
 		if t.failure == nil || hasShrunk || isWhole && (t.observeSum(failure) || replacesFailure(failure, t.failure)) {
 			t.progressAt = time.Now()
 		}

@@ -174,7 +174,7 @@ func (r *run) excerptOf(f InvariantFailure) *InvariantFailure {
 		f.Rows[i] = shorten(row)
 	}
 	if output := strings.TrimRight(r.secrets.RedactLog(f.Output), " \r\n"); f.Output != "" {
-		f.OutputLines = strings.Count(output, "\n") + 1
+		f.OutputLines = max(f.OutputLines, strings.Count(output, "\n")+1)
 		f.Output = quoted(strings.Split(nodelog.LastLines(output, maxLines), "\n"))
 	}
 	return &f

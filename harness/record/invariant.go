@@ -19,7 +19,7 @@ type InvariantFailure struct {
 
 	ExitCode    int    `json:"exit_code,omitempty"`
 	Output      string `json:"output,omitempty"`       // its last lines
-	OutputLines int    `json:"output_lines,omitempty"` // in all; the harness counts them
+	OutputLines int    `json:"output_lines,omitempty"` // in all; if it is 0, the harness counts those of Output
 }
 
 // InvariantResult is what the evaluation of a harness.Invariant showed.

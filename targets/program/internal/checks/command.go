@@ -35,7 +35,9 @@ func runCommand(ctx context.Context, n executor, text string) (*harness.Invarian
 	case wasKilled(code):
 		return nil, fmt.Errorf("the command was killed by signal %d", code-128)
 	}
-	return &harness.InvariantFailure{ExitCode: code, Output: output}, nil
+	failure := &harness.InvariantFailure{ExitCode: code}
+	failure.Output, failure.OutputLines = lastOutput(output)
+	return failure, nil
 }
 
 // commandFor lets the image's shell parse a command, because the exit code of a syntax error would pass for a broken rule.

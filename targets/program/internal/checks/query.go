@@ -153,22 +153,18 @@ func (db database) search(ctx context.Context, text string) (*harness.InvariantF
 	return failure, outcome
 }
 
-// maxRows is how many rows the harness gets to compare with the previous result. Further ones are only counted.
-const maxRows = 1000
-
 func (db database) selectRows(ctx context.Context, text string) (*harness.InvariantFailure, error) {
-	var failure harness.InvariantFailure
+	var rows rowCollector
+	db.server.Dial = rows.limit(db.server.Dial)
 	err := db.use(ctx, func(s product.Session) (err error) {
-		failure.Columns, err = s.Select(ctx, text, func(row []string) {
-			failure.RowCount++
-			if failure.RowCount <= maxRows {
-				failure.Rows = append(failure.Rows, row)
-			}
-		})
+		rows.failure.Columns, err = s.Select(ctx, text, rows.add)
 		return err
 	})
-	if err != nil || failure.RowCount == 0 {
+	switch {
+	case err != nil && rows.hasHugeRow():
+		rows.addHugeRow()
+	case err != nil || rows.failure.RowCount == 0:
 		return nil, err
 	}
-	return &failure, nil
+	return &rows.failure, nil
 }
