@@ -135,7 +135,7 @@ type About struct {
 	Roles Roles
 	// Application is nil for a datastore.
 	Application *Application
-	// Invariants are evaluated after the final reads.
+	// Invariants are evaluated between the faults, and after the final reads.
 	Invariants []Invariant
 
 	Image   string // that its nodes run in containers by default; "" for a server of the user's

@@ -8,10 +8,11 @@ import (
 // reliefInterval is the pause between the calls of a relieved load.
 const reliefInterval = 250 * time.Millisecond
 
-// gate lets a [loadMonitor] delay the calls of a load, or reduce them to one at a time. It is safe for concurrent use.
+// gate can delay the calls of a load, skip them, or reduce them to one at a time. It is safe for concurrent use.
 type gate struct {
 	mu        sync.Mutex
 	heldUntil time.Time
+	isClosed  bool
 
 	isRelieved bool
 	caller     *worker // of a relieved load; nil between its calls
@@ -30,6 +31,13 @@ func (g *gate) isHeld() bool {
 	return time.Now().Before(g.heldUntil)
 }
 
+// setClosed stops or resumes the load. Unlike a hold, it skips the calls, which would otherwise arrive in a burst after a long wait.
+func (g *gate) setClosed(isClosed bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.isClosed = isClosed
+}
+
 func (g *gate) setRelieved(isRelieved bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -40,6 +48,9 @@ func (g *gate) setRelieved(isRelieved bool) {
 func (g *gate) admit(w *worker) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if g.isClosed {
+		return false
+	}
 	if !g.isRelieved {
 		return true
 	}

@@ -9,43 +9,82 @@ import (
 
 // invariantTrend follows the evaluations of one invariant, to tell pending work from a broken rule.
 type invariantTrend struct {
-	failure   *InvariantFailure // of the latest evaluation without an error
-	err       error             // of the latest evaluation
-	isDecided bool              // the latest evaluation needs no repeat
+	failure *InvariantFailure // of the latest evaluation without an error
+	err     error             // of the latest evaluation
 
-	errorsSince time.Time
-	progressAt  time.Time // when the failure began, or last became smaller
-	hasCleared  bool      // a failure has gone away
+	observedAt   time.Time // of the latest evaluation
+	openAt       time.Time // of the latest evaluation that did not pass
+	errorsSince  time.Time
+	failingSince time.Time
+	progressAt   time.Time // when the failure began, or last became smaller
+
+	hasCleared  bool // a failure has gone away
+	needsRepeat bool // the latest evaluation was the first to pass after a failure
 
 	largest     int  // of the failures, in rows or lines
 	smallest    int  // since the largest
 	hasSumRisen bool // so its numbers do not count remaining work
 }
 
-func (t *invariantTrend) observe(failure *InvariantFailure, err error) {
+// observe adds an evaluation, and reports whether a failure has made progress.
+func (t *invariantTrend) observe(failure *InvariantFailure, err error) (hasProgressed bool) {
+	now := time.Now()
+	t.observedAt = now
 	if t.err == nil {
-		t.errorsSince = time.Now()
+		t.errorsSince = now
 	}
 	t.err = err
 
 	switch {
 	case err != nil:
-		t.isDecided = time.Since(t.errorsSince) >= invariantRetryTime
-		return
+		t.openAt = now
+		return false
 	case failure == nil:
 		// Work that has just been done gets one more round to show its duplicates. The system's own jobs may cause brief failures forever.
-		t.isDecided = t.failure == nil || t.hasCleared
+		t.needsRepeat = t.failure != nil && !t.hasCleared
 		t.hasCleared = t.hasCleared || t.failure != nil
 	default:
-		lines := strings.Count(failure.Output, "\n")
-		hasShrunk := t.observeSize(failure.RowCount + max(failure.OutputLines, lines))
-		isWhole := len(failure.Rows) == failure.RowCount && failure.OutputLines <= lines+1 // otherwise, another order of the same rows would look like progress
-		if t.failure == nil || hasShrunk || isWhole && (t.observeSum(failure) || replacesFailure(failure, t.failure)) {
-			t.progressAt = time.Now()
+		t.openAt = now
+		hasProgressed = t.observeFailure(failure)
+		if t.failure == nil {
+			t.failingSince = now
 		}
-		t.isDecided = time.Since(t.progressAt) >= redeliveryTime
+		if t.failure == nil || hasProgressed {
+			t.progressAt = now
+		}
 	}
 	t.failure = failure
+	return hasProgressed
+}
+
+// decidedAt returns from when an evaluation with the same outcome as the latest needs no repeat.
+func (t *invariantTrend) decidedAt(repairTime time.Duration) time.Time {
+	switch {
+	case t.err != nil:
+		return t.errorsSince.Add(invariantRetryTime)
+	case t.failure != nil:
+		return t.progressAt.Add(repairTime)
+	case t.needsRepeat:
+		return t.observedAt.Add(firstInvariantPause)
+	}
+	return t.observedAt
+}
+
+// isDecided reports whether the latest evaluation needs no repeat.
+func (t *invariantTrend) isDecided(repairTime time.Duration) bool {
+	return !t.observedAt.Before(t.decidedAt(repairTime))
+}
+
+func (t *invariantTrend) observeFailure(failure *InvariantFailure) (hasProgressed bool) {
+	lines := strings.Count(failure.Output, "\n")
+	hasShrunk := t.observeSize(failure.RowCount + max(failure.OutputLines, lines))
+	if t.failure == nil || hasShrunk {
+		return hasShrunk
+	}
+
+	// In a part of a failure, another order of the same rows would look like progress.
+	isWhole := len(failure.Rows) == failure.RowCount && failure.OutputLines <= lines+1
+	return isWhole && (t.observeSum(failure) || replacesFailure(failure, t.failure))
 }
 
 // observeSize reports whether a backlog has reached a new low. A size that only wavers is no progress.

@@ -14,15 +14,7 @@ import (
 )
 
 const (
-	// settlingTime is how long after the load an invariant must still hold, because duplicates arrive late. A simulation can afford the
-	// whole redeliveryTime.
-	settlingTime = 30 * time.Second
-	// longestSettling ends the wait for work that keeps making progress.
-	longestSettling = 6 * time.Minute
-
-	// invariantInterval is odd so that the evaluations do not keep step with a periodic job.
-	invariantInterval = 7100 * time.Millisecond
-	invariantTimeout  = time.Minute
+	invariantTimeout = time.Minute
 	// invariantRetryTime is how long an invariant that cannot be evaluated is retried.
 	invariantRetryTime = 10 * time.Second
 )
@@ -34,21 +26,21 @@ func (r *run) tryInvariants(ctx context.Context) (areRunnable bool) {
 	for i := range r.info.Invariants {
 		r.watcher.detail("trying the checks")
 		rule := AboutOf(r.test.Target).Invariants[i]
-		failure, err := r.evaluate(ctx, rule)
+		failure, err := r.evaluate(ctx, rule, nil)
 		for err != nil && time.Now().Before(deadline) && Wait(ctx, time.Second) {
-			failure, err = r.evaluate(ctx, rule)
+			failure, err = r.evaluate(ctx, rule, nil)
 		}
 
 		result := &r.info.Invariants[i]
 		result.Text = r.secrets.Redact(rule.Text)
-		result.FailedBeforeLoad = failure != nil
+		result.FailedBeforeLoad = failure != nil && len(invariant.AcknowledgedCalls(rule.Text)) == 0 // without values, only a mistake shows
 		switch {
 		case err == nil || ctx.Err() != nil:
 		case errors.As(err, new(invariant.Mistake)):
 			result.Reason = "cannot run, so the load was not started: " + r.describe(err)
 			areRunnable = false
 		default: // the load may create a missing table
-			warning := `the check "` + rule.Name + `" cannot run yet, and will be tried again after the load: ` + r.describe(err)
+			warning := `the check "` + rule.Name + `" cannot run yet, and will be tried again later: ` + r.describe(err)
 			r.test.Log.Warn(warning)
 			r.watcher.update(func(s *Status) { s.Warning = warning })
 		}
@@ -70,86 +62,31 @@ func (r *run) evaluateInvariants(ctx context.Context) {
 		return
 	}
 	defer r.postponeDeadlines(settledBy)
-	if len(r.info.Invariants) > 0 {
+	if len(r.info.Invariants) > 0 && !r.invariants.isConcluded {
 		r.settleInvariants(ctx)
 	}
 	r.reportFailedServices(ctx)
 }
 
-// settleInvariants repeats all invariants until each is decided, because the work that one waits for may break another.
+// settleInvariants decides the invariants after the load.
 func (r *run) settleInvariants(ctx context.Context) {
 	loadEnd := r.info.Origin.Add(r.info.LastLoadTime())
-	settled := loadEnd.Add(settlingTime)
-	if r.test.Runtime == VirtualRuntime {
+	settled := loadEnd.Add(invariant.SettlingTime)
+	if r.test.Runtime == VirtualRuntime { // its time is cheap
 		settled = loadEnd.Add(redeliveryTime)
 	}
-	deadline := time.Now().Add(longestSettling)
-	rules := AboutOf(r.test.Target).Invariants
-	trends := make([]invariantTrend, len(rules))
 
-	for {
-		began := time.Now()
-		for i, rule := range rules {
-			failure, err := r.evaluate(ctx, rule)
-			if ctx.Err() != nil || r.lost.Err() != nil {
-				return
-			}
-			trends[i].observe(failure, err)
-			r.recordInvariant(&r.info.Invariants[i], trends[i], loadEnd)
-		}
-
-		pause := time.Until(settled)
-		waitingFor := "the work to settle before the checks"
-		open := slices.IndexFunc(trends, func(t invariantTrend) bool { return !t.isDecided })
-		switch {
-		case open < 0 && !began.Before(settled), time.Now().After(deadline):
-			r.concludeInvariants(trends)
-			return
-		case open >= 0:
-			pause = invariantInterval
-			waitingFor = `the check "` + rules[open].Name + `" to pass`
-		}
-		r.watcher.phase(PhaseFinal, "waiting for "+waitingFor, 0)
-		if pause > 0 && !Wait(ctx, pause) {
-			return
-		}
-	}
-}
-
-// recordInvariant stores what is certain even if the run is interrupted.
-func (r *run) recordInvariant(result *InvariantResult, t invariantTrend, loadEnd time.Time) {
-	result.Waited = time.Since(loadEnd)
-	result.Failure = nil
-	result.Verdict = Unknown
-	result.Reason = ""
-	if t.err != nil {
-		result.Reason = "could not run: " + r.describe(t.err)
-		return
-	}
-	if t.failure == nil {
-		return
-	}
-	result.Failure = r.excerptOf(*t.failure)
-	if t.isDecided {
-		result.Verdict = Invalid
-	}
-}
-
-func (r *run) concludeInvariants(trends []invariantTrend) {
-	for i, t := range trends {
-		switch result := &r.info.Invariants[i]; {
-		case t.err != nil:
-		case t.failure == nil:
-			result.Verdict = Valid
-		case !t.isDecided:
-			result.Reason = "still failed " + HowLong(result.Waited) + " after the load, but its result kept changing, so work may be pending"
-		}
-	}
+	r.watcher.phase(PhaseFinal, "running the checks", 0)
+	w := r.invariants
+	w.beginPeriod(loadEnd, false)
+	hasSettled := w.settle(ctx, w.all, settled)
+	w.conclude(hasSettled)
+	w.store()
 }
 
 // evaluate evaluates an invariant once.
-func (r *run) evaluate(ctx context.Context, rule Invariant) (*InvariantFailure, error) {
-	ctx, cancel := context.WithTimeout(ctx, invariantTimeout)
+func (r *run) evaluate(ctx context.Context, rule Invariant, values invariant.Acknowledged) (*InvariantFailure, error) {
+	ctx, cancel := context.WithTimeout(invariant.WithAcknowledged(ctx, values), invariantTimeout)
 	defer cancel()
 	failure, err := contain.Call(ctx, callGrace, func(ctx context.Context) (*InvariantFailure, error) { return rule.Evaluate(ctx, r.cluster) })
 	if ctx.Err() != nil {

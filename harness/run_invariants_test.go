@@ -114,10 +114,11 @@ func TestAnInvariantIsDecidedWhenTheWorkHasSettled(t *testing.T) {
 			for _, f := range res.Findings {
 				said += f.Explanation
 			}
-			if err != nil || res.Verdict != c.verdict || !strings.Contains(said, c.says) || len(res.Notes) > 0 {
+			isUnrelated := func(note string) bool { return !strings.Contains(note, "the check") }
+			if err != nil || res.Verdict != c.verdict || !strings.Contains(said, c.says) || slices.ContainsFunc(res.Notes, isUnrelated) {
 				t.Fatalf("verdict %s (%s), notes %q, error %v", res.Verdict, said, res.Notes, err)
 			}
-			if waited := res.Invariants[0].Waited; waited < settlingTime || waited > time.Duration(c.waited)*time.Second {
+			if waited := res.Invariants[0].Waited; waited < invariant.SettlingTime || waited > time.Duration(c.waited)*time.Second {
 				t.Errorf("waited %s, want at most %d s", waited, c.waited)
 			}
 
@@ -140,7 +141,7 @@ func TestAnInterruptedInvariantIsUndecided(t *testing.T) {
 	for rows := range 2 {
 		test := testWithRule(t, func(int) (*InvariantFailure, error) { return rowsBetween(0, rows), nil })
 		synctest.Test(t, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), test.TimeLimit+settlingTime/2)
+			ctx, cancel := context.WithTimeout(t.Context(), test.TimeLimit+invariant.SettlingTime/2)
 			defer cancel()
 			if res, err := Run(ctx, test); err != nil || res.Verdict != Unknown || res.Invariants[0].Verdict != Unknown {
 				t.Errorf("with %d rows: verdict %s, %+v, error %v", rows, res.Verdict, res.Invariants, err)

@@ -53,6 +53,9 @@ type lanes struct {
 	mu      sync.Mutex // guards the fields below
 	strikes []history.Strike
 	closed  bool // the record no longer changes
+	active  int  // the strikes between the start of their injection and the end of their heal
+	// endQuiet ends the context of [lanes.untilNextFault]. It may be nil.
+	endQuiet context.CancelFunc
 }
 
 func newLanes(cluster Cluster, origin time.Time, record func(history.Strike) error, log *slog.Logger) *lanes {
@@ -230,8 +233,32 @@ func (l *lanes) victims() map[string]int {
 	return counts
 }
 
+// untilNextFault returns a context that ends before the next injection, or false if a fault is active. It serves one caller at a time.
+func (l *lanes) untilNextFault(ctx context.Context) (quiet context.Context, isQuiet bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.active > 0 {
+		return nil, false
+	}
+	quiet, l.endQuiet = context.WithCancel(ctx)
+	return quiet, true
+}
+
+// countActive changes the number of active strikes.
+func (l *lanes) countActive(change int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.active += change
+	if l.endQuiet != nil {
+		l.endQuiet()
+	}
+}
+
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+	l.countActive(1)
+	defer l.countActive(-1)
+
 	var awaitReaction awaitReaction
 	if s.Paced {
 		awaitReaction = l.pacer.beforeFault(ctx, s)

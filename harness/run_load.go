@@ -31,7 +31,9 @@ type load struct {
 	writes   *latestWrites // nil after the load
 	pacer    *clusterPacer // nil after the load, or if the run has none
 	arrivals *arrivals     // nil if the workers have timetables, or no rate
-	gate     *gate         // nil except in the load of an application
+	gate     *gate         // nil except in the load of an application, or one that waits for invariants
+
+	acknowledged *acknowledgements // nil after the load, or if no invariant uses them
 
 	origin time.Time // time 0 of the history
 
@@ -305,6 +307,9 @@ func (l *load) observe(w *worker, completion history.Op) {
 	}
 	if l.pacer != nil {
 		l.pacer.observe(completion, w.current.Value)
+	}
+	if l.acknowledged != nil {
+		l.acknowledged.add(completion, w.current.Value)
 	}
 	if l.successes != nil {
 		l.successes.add(completion, w.current.Value)

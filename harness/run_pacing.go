@@ -167,7 +167,7 @@ func (p *clusterPacer) awaitRest(load context.Context) error {
 // awaitRestOrRecord reports whether the cluster has come to rest. If it has not although the load continues, it records an event with the cause.
 func (l *lanes) awaitRestOrRecord(load context.Context, kind EventKind) bool {
 	err := l.pacer.awaitRest(load)
-	if err != nil && !errors.Is(err, errNotRecovered) && load.Err() == nil {
+	if err != nil && !errors.Is(err, errNotRecovered) && !errors.Is(err, errInvariantFailed) && load.Err() == nil {
 		cause, _, _ := strings.Cut(err.Error(), "\n")
 		l.event(Event{Kind: kind, Text: "no more faults were injected, because the cluster was not ready: " + cause})
 	}

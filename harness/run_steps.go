@@ -56,7 +56,7 @@ const (
 //
 // The target cannot hold up the run: steps 4 to 6 end at most 90 seconds after the load, plus twice the cluster's start time and twice its
 // About.Failover. Only a long check, a long OpTimeout, those restarts, final reads without damaged nodes, the search for files that disk
-// faults miss, an [Application], or a simulation can take longer.
+// faults miss, an [Application], an [Invariant], or a simulation can take longer.
 // If ctx ends during the load, Run skips step 5, judges the operations recorded so far, and sets
 // Results.Interrupted. If ctx ends while the history is judged, the checker has 20 more seconds to finish.
 //
@@ -135,7 +135,7 @@ func prepare(test Test) (Test, [][]Strike, error) {
 		return test, nil, err
 	}
 	test.Workload = test.Workload.forApplication(AboutOf(test.Target).Application)
-	if err := test.checkOperations(); err != nil {
+	if err := cmp.Or(test.checkOperations(), test.checkPlaceholders()); err != nil {
 		return test, nil, err
 	}
 	schedule, err := planLanes(test)
@@ -188,6 +188,7 @@ type run struct {
 	// hasRestarted is true if a restart policy has started a service again after an error during the load.
 	hasRestarted atomic.Bool
 
+	invariants *invariantWatch            // nil before the load
 	loading    atomic.Pointer[activeLoad] // nil before the load
 	shouldStop func() bool                // see recording.Options; may be nil
 
@@ -426,6 +427,8 @@ func (r *run) runLoad(ctx context.Context, recorder *history.Recorder, load *loa
 	}
 
 	var group sync.WaitGroup
+	r.watchInvariants(loading, load, &group)
+	defer r.invariants.store()
 	group.Go(func() {
 		defer close(healed)
 		healing, stop := outliving(loading, healedBy)

@@ -2,6 +2,7 @@ package plans
 
 import (
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -122,6 +123,9 @@ func (p Plan) validateChecks() error {
 		return err
 	}
 	for _, check := range p.Checks {
+		if err := p.validatePlaceholders(check); err != nil {
+			return err
+		}
 		switch {
 		case len(loaded.Project.Named(check.Service)) > 0:
 		case slices.Contains(SplitNames(p.Omit), check.Service):
@@ -130,6 +134,24 @@ func (p Plan) validateChecks() error {
 		default:
 			return p.refuseCheck(check, "the check %q has an %v", check.Name,
 				harness.NoSuch("unknown service", check.Service, loaded.Project.ServiceNames()))
+		}
+	}
+	return nil
+}
+
+// untilLine begins the request for which a call waits.
+var untilLine = regexp.MustCompile(`(?m)^\s*until\s`)
+
+// validatePlaceholders returns an error if a check looks for values that the system never gets. The harness refuses unknown names.
+func (p Plan) validatePlaceholders(check Check) error {
+	sendsValue := func(text string) bool { return strings.Contains(text, "{value}") }
+	for _, call := range p.Calls {
+		name, requests, _ := strings.Cut(call, "=")
+		name = strings.TrimSpace(name)
+		beforeWait := untilLine.Split(requests, 2)[0]
+		if slices.Contains(invariant.AcknowledgedCalls(check.Text), name) && !sendsValue(beforeWait) && !slices.ContainsFunc(p.Headers, sendsValue) {
+			return p.refuseCheck(check, "the check %q uses {acknowledged:%s}, but %s sends no value", check.Name, name, name).
+				Try("put {value} into a request of " + name + ", before any line with until")
 		}
 	}
 	return nil

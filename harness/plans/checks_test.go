@@ -63,8 +63,10 @@ func TestAWrongCheckIsRefusedWithItsLine(t *testing.T) {
 		"a: {api: GET /audit}":        "is a request",
 		"a: {db: SELCT 1}":            `did you mean "SELECT"`,
 		"a: {db: DELETE FROM t}":      "not a query",
-		"a: {apy: x}":                 `unknown service "apy"`,
-		"a: {api: x}\nomit: api":      "which is omitted",
+		"a: {db: 'x {acknowledged:b}'}\ncalls: {b: POST /b}":                                   "b sends no value",
+		"a: {db: 'x {acknowledged:b}'}\ncalls: {b: \"POST /b\\nuntil GET /b\\nPUT /{value}\"}": "b sends no value",
+		"a: {apy: x}":            `unknown service "apy"`,
+		"a: {api: x}\nomit: api": "which is omitted",
 	} {
 		_, err := readWithChecks(t, "compose: c.yaml\nchecks:\n  "+check)
 		if err == nil || !strings.HasPrefix(err.Error(), "p.yaml:3:") || !strings.Contains(err.Error(), want) {

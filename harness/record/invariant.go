@@ -29,11 +29,20 @@ type InvariantResult struct {
 	Verdict consistency.Validity `json:"verdict"`
 	// Reason says why the verdict is Unknown, in words that can follow the name. It is "" if the run ended before a decision.
 	Reason string `json:"reason,omitempty"`
-	// Failure is that of the last evaluation, or nil.
+	// Failure is that of the last evaluation, or one that a restart may have erased, or nil.
 	Failure *InvariantFailure `json:"failure,omitempty"`
-	// Waited is the time from the end of the load to the last evaluation.
+	// Waited is the time from the end of the load to the last evaluation. Between faults, it counts from when the load was stopped for that.
 	Waited           time.Duration `json:"waited_ns,omitempty"`
 	FailedBeforeLoad bool          `json:"failed_before_load,omitempty"`
+
+	// These times are relative to [RunInfo].Origin. Each is 0 if there was none, and in the records of earlier releases.
+
+	// PassedAt is when it last passed after the start of the load.
+	PassedAt time.Duration `json:"passed_at_ns,omitempty"`
+	// FailedAt is when the failure that made it Invalid was first seen.
+	FailedAt time.Duration `json:"failed_at_ns,omitempty"`
+	// RecoveredAt is when it passed after its longest failure without load, if that was a late recovery.
+	RecoveredAt time.Duration `json:"recovered_at_ns,omitempty"`
 }
 
 // String describes the result in a sentence without a full stop.

@@ -46,6 +46,9 @@ func (s userSession) Databases(ctx context.Context) ([]string, error) {
 	return slices.Concat(rows...), err
 }
 
+// List returns JSON, because MySQL has no arrays.
+func (userSession) List(values []int64) string { return "'[" + invariant.Join(values, ",") + "]'" }
+
 func (s userSession) Select(ctx context.Context, query string, each func([]string)) ([]string, error) {
 	_, err := s.Query(ctx, "START TRANSACTION READ ONLY")
 	if errors.Is(err, harness.ErrUnsupported) { // the transaction is never committed anyway

@@ -44,6 +44,10 @@ func (s userSession) Databases(ctx context.Context) ([]string, error) {
 	return slices.Concat(rows...), err
 }
 
+func (userSession) List(values []int64) string {
+	return "('{" + invariant.Join(values, ",") + "}'::bigint[])"
+}
+
 func (s userSession) Select(ctx context.Context, query string, each func([]string)) (columns []string, err error) {
 	if _, err := s.Query(ctx, "BEGIN READ ONLY"); err != nil {
 		return nil, err

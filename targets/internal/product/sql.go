@@ -14,6 +14,8 @@ type Session interface {
 	// Select runs one statement in a read-only transaction, and passes each row to a function. It can be called once. An error in the
 	// statement wraps [ErrNoTable], or else is an invariant.Mistake.
 	Select(ctx context.Context, query string, each func(row []string)) (columns []string, err error)
+	// List returns an expression for a list of numbers, which a query can turn into rows.
+	List([]int64) string
 	Close() error
 }
 

@@ -3,10 +3,12 @@ package checks
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
@@ -44,11 +46,12 @@ func runCommand(ctx context.Context, n executor, text string) (*harness.Invarian
 func commandFor(ctx context.Context, n executor, text string) (plans.Command, error) {
 	// A function that is never called is parsed in any shell, whereas some ignore -n together with -c.
 	output, code, err := n.Exec(ctx, shell, "-c", "check() { "+text+"\n}")
+	text = invariant.Expand(ctx, text, func(values []int64) string { return invariant.Join(values, " ") })
 	switch {
 	case err != nil:
 		return nil, err
 	case code == 0:
-		return plans.Command{shell, "-ec", text}, nil
+		return inShell(text), nil
 	case !didNotStart(code):
 		return nil, mistake("%s (exit code %d)", strings.TrimSpace(output), code)
 	}
@@ -58,4 +61,21 @@ func commandFor(ctx context.Context, n executor, text string) (plans.Command, er
 		return nil, mistake("the command needs a shell, but the image has no %s; use only a program and its arguments, or another service", shell)
 	}
 	return command, nil
+}
+
+// maxArgumentBytes is below the limit that Linux has for one argument. All arguments together may be much longer.
+const maxArgumentBytes = 100_000
+
+// inShell returns the command that runs a script. A long one is passed in parts, and needs no writable directory.
+func inShell(script string) plans.Command {
+	if len(script) <= maxArgumentBytes {
+		return plans.Command{shell, "-ec", script}
+	}
+	var parts []string
+	var references string
+	for part := range slices.Chunk([]byte(script), maxArgumentBytes) {
+		parts = append(parts, string(part))
+		references += fmt.Sprintf("${%d}", len(parts))
+	}
+	return append(plans.Command{shell, "-ec", `eval "set --; ` + references + `"`, shell}, parts...)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/detect"
@@ -157,7 +158,7 @@ func (db database) selectRows(ctx context.Context, text string) (*harness.Invari
 	var rows rowCollector
 	db.server.Dial = rows.limit(db.server.Dial)
 	err := db.use(ctx, func(s product.Session) (err error) {
-		rows.failure.Columns, err = s.Select(ctx, text, rows.add)
+		rows.failure.Columns, err = s.Select(ctx, invariant.Expand(ctx, text, s.List), rows.add)
 		return err
 	})
 	switch {
