@@ -209,7 +209,8 @@ func (c ledgerCase) compare(t *testing.T, res Results) {
 		said += f.Explanation
 		blamed = append(blamed, f.Faults...)
 	}
-	if res.Verdict != c.verdict || !strings.Contains(said, c.says) || !slices.Equal(blamed, c.blamed) || len(res.Findings) > 1 {
+	if res.Verdict != c.verdict || !strings.Contains(said, c.says) || !slices.Equal(blamed, c.blamed) || len(res.Findings) > 1 ||
+		c.injected > 0 && strings.Contains(said, "never took effect") {
 		t.Errorf("verdict %s, faults %v: %s", res.Verdict, blamed, said)
 	}
 	if c.verdict == Valid && strings.Contains(said, "recovered late") != (c.says != "") {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -35,9 +36,11 @@ func (f *Facts) idleness() Idleness {
 		return idle
 	}
 
-	// A failure to recover explains why the remaining faults were not injected.
+	// A failure to recover, or a failed check, explains why the remaining faults were not injected.
+	hasFailed := func(check record.InvariantResult) bool { return check.FailedAt > 0 }
+	wasStopped := f.Info.UnderLoad.Relieved > 0 || slices.ContainsFunc(f.Info.Invariants, hasFailed)
 	isExplained := func(s history.Strike) bool {
-		return hasWorked(s) || f.Info.UnderLoad.Relieved > 0 && s.Paced && s.State == history.Planned
+		return hasWorked(s) || wasStopped && s.Paced && s.State == history.Planned
 	}
 	for _, fault := range f.idleFaults(isExplained) {
 		if fault.Due && f.IsRun() {
