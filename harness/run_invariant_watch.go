@@ -149,7 +149,7 @@ func (v *watchedInvariant) hasAlwaysFailed() bool {
 // pause returns how long to wait before the next evaluation of an invariant that has not passed.
 func (w *invariantWatch) pause() time.Duration {
 	longest := w.run.repairTime() / 17 // an odd interval does not keep step with a periodic job
-	return min(max(firstInvariantPause, time.Since(w.periodStart)/4), longest)
+	return min(max(firstInvariantPause, time.Since(w.periodStart)/2), longest)
 }
 
 // settle repeats all invariants without load, because the work that one waits for may break another. It does so until the awaited ones are

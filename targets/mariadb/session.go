@@ -71,7 +71,7 @@ func (s userSession) Select(ctx context.Context, query string, each func([]strin
 		if err := rows.Next(values); errors.Is(err, io.EOF) {
 			return columns, nil
 		} else if err != nil {
-			return nil, queryError(err)
+			return columns, queryError(err)
 		}
 		row := slices.Repeat([]string{product.Null}, len(values))
 		for i, value := range values {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/targets/internal/product"
@@ -53,6 +54,8 @@ func (s userSession) Select(ctx context.Context, query string, each func([]strin
 		return nil, err
 	}
 
+	s.Frontend().SetMaxBodyLen(product.MaxResultBytes) // the driver allocates a whole row before it reads it
+
 	// The extended protocol accepts only one statement, so the query cannot end the transaction.
 	result := s.ExecParams(ctx, query, nil, nil, nil, nil)
 	for _, field := range result.FieldDescriptions() {
@@ -70,6 +73,8 @@ func (s userSession) Select(ctx context.Context, query string, each func([]strin
 
 	_, err = result.Close()
 	switch said, isServers := errors.AsType[*pgconn.PgError](err); {
+	case errors.As(err, new(*pgproto3.ExceededMaxBodyLenErr)):
+		return columns, product.ErrLargeResult
 	case !isServers:
 		return columns, err
 	case said.Code == undefinedTable:

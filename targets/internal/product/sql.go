@@ -22,5 +22,11 @@ type Session interface {
 // ErrNoTable means that a query names a table that the session's database does not have.
 var ErrNoTable = errors.New("a table is missing")
 
+// MaxResultBytes is how much of a query's result is read.
+const MaxResultBytes = 4_000_000
+
+// ErrLargeResult means that a query was ended because of [MaxResultBytes]. Its columns are still returned.
+var ErrLargeResult = errors.New("the result is too large")
+
 // Null is the cell of a row that has no value.
 const Null = "NULL"

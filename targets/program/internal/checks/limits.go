@@ -2,12 +2,12 @@ package checks
 
 import (
 	"context"
-	"errors"
 	"net"
 	"strings"
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/product"
 )
 
 // The harness keeps a failure to compare it with the next one, so its size is limited. Further rows and lines are only counted.
@@ -16,8 +16,6 @@ const (
 	maxKeptBytes = 1 << 20
 	// maxTextBytes is the length of a cell or a line that is kept. Reports show less.
 	maxTextBytes = 1 << 10
-	// maxRowBytes ends a query, because a driver holds a whole row in memory.
-	maxRowBytes = 16 << 20
 )
 
 // shortened returns the beginning of a text. The ellipsis lets a redactor recognize a secret that was cut.
@@ -32,11 +30,10 @@ func shortened(text string) string {
 type rowCollector struct {
 	failure   harness.InvariantFailure
 	keptBytes int
-	unparsed  atomic.Int64 // the bytes that have been received since the latest row
+	received  atomic.Int64 // bytes
 }
 
 func (c *rowCollector) add(row []string) {
-	c.unparsed.Store(0)
 	c.failure.RowCount++
 	if c.failure.RowCount > maxRows || c.keptBytes >= maxKeptBytes {
 		return
@@ -48,21 +45,12 @@ func (c *rowCollector) add(row []string) {
 	c.failure.Rows = append(c.failure.Rows, row)
 }
 
-// hasHugeRow reports whether the query was ended because of [maxRowBytes].
-func (c *rowCollector) hasHugeRow() bool { return c.unparsed.Load() > maxRowBytes }
-
-// addHugeRow stands in for the row that ended the query. It breaks the rule like any other row.
-func (c *rowCollector) addHugeRow() {
-	c.failure.Columns = []string{"row"}
-	for i, row := range c.failure.Rows {
-		c.failure.Rows[i] = row[:min(len(row), 1)]
-	}
-	c.add([]string{"(larger than " + harness.Size(maxRowBytes) + "; any later rows were not counted)"})
-}
+func (c *rowCollector) isFull() bool { return c.received.Load() > product.MaxResultBytes }
 
 type dialer = func(ctx context.Context, port int) (net.Conn, error)
 
-// limit returns a dialer whose connections fail within a huge row.
+// limit returns a dialer whose connections fail within a large result. Discarding the rows would not be enough, because a driver holds
+// a whole row, and a simulation collects its garbage only now and then.
 func (c *rowCollector) limit(dial dialer) dialer {
 	return func(ctx context.Context, port int) (net.Conn, error) {
 		conn, err := dial(ctx, port)
@@ -79,11 +67,11 @@ type limitedConn struct {
 }
 
 func (c limitedConn) Read(buffer []byte) (int, error) {
-	if c.rows.hasHugeRow() {
-		return 0, errors.New("a row is too large")
+	if c.rows.isFull() {
+		return 0, product.ErrLargeResult
 	}
 	n, err := c.Conn.Read(buffer)
-	c.rows.unparsed.Add(int64(n))
+	c.rows.received.Add(int64(n))
 	return n, err
 }
 

@@ -6,6 +6,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"github.com/capsize-dev/capsize/targets/internal/product"
 )
 
 func TestLargeRowsAreShortenedAndCounted(t *testing.T) {
@@ -34,17 +36,14 @@ type endlessConn struct{ net.Conn }
 
 func (endlessConn) Read(buffer []byte) (int, error) { return len(buffer), nil }
 
-func TestOnlyAHugeRowEndsAQuery(t *testing.T) {
+func TestOnlyALargeResultEndsAQuery(t *testing.T) {
 	var rows rowCollector
 	conn, _ := rows.limit(func(context.Context, int) (net.Conn, error) { return endlessConn{}, nil })(t.Context(), 0)
-	for range 3 {
-		if _, err := io.CopyN(io.Discard, conn, maxRowBytes); err != nil {
-			t.Fatal(err)
-		}
-		rows.add([]string{"id", "data"})
+	if _, err := io.CopyN(io.Discard, conn, product.MaxResultBytes); err != nil || rows.isFull() {
+		t.Fatalf("ended too early, error %v", err)
 	}
-	if _, err := io.CopyN(io.Discard, conn, 2*maxRowBytes); err == nil || !rows.hasHugeRow() {
-		t.Errorf("a huge row was read, error %v", err)
+	if _, err := io.CopyN(io.Discard, conn, product.MaxResultBytes); err == nil || !rows.isFull() {
+		t.Errorf("a large result was read, error %v", err)
 	}
 }
 

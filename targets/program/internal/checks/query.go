@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
@@ -156,16 +158,30 @@ func (db database) search(ctx context.Context, text string) (*harness.InvariantF
 
 func (db database) selectRows(ctx context.Context, text string) (*harness.InvariantFailure, error) {
 	var rows rowCollector
-	db.server.Dial = rows.limit(db.server.Dial)
-	err := db.use(ctx, func(s product.Session) (err error) {
+	limited := db
+	limited.server.Dial = rows.limit(db.server.Dial)
+	err := limited.use(ctx, func(s product.Session) (err error) {
 		rows.failure.Columns, err = s.Select(ctx, invariant.Expand(ctx, text, s.List), rows.add)
 		return err
 	})
 	switch {
-	case err != nil && rows.hasHugeRow():
-		rows.addHugeRow()
+	case err != nil && (rows.isFull() || errors.Is(err, product.ErrLargeResult)):
+		if rows.failure.RowCount == 0 {
+			rows.add([]string{"(a row of more than " + harness.Size(product.MaxResultBytes) + ")"})
+		}
+		rows.failure.RowCount = max(rows.failure.RowCount, db.countRows(ctx, text))
 	case err != nil || rows.failure.RowCount == 0:
 		return nil, err
 	}
 	return &rows.failure, nil
+}
+
+// countRows lets the server count the rows of a query. It returns 0 for a statement that cannot be a subquery.
+func (db database) countRows(ctx context.Context, text string) (count int) {
+	counting := "SELECT count(*) FROM (" + strings.TrimRight(text, "; \n") + "\n) AS counted"
+	_ = db.use(ctx, func(s product.Session) error { // the rows that were read already show the failure
+		_, err := s.Select(ctx, invariant.Expand(ctx, counting, s.List), func(row []string) { count, _ = strconv.Atoi(row[0]) })
+		return err
+	})
+	return count
 }
