@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
@@ -73,7 +74,7 @@ func (p invariantPacer) awaitRest(ctx context.Context) error {
 // depends on a slow timer would otherwise do so after every fault.
 func (w *invariantWatch) awaited() []*watchedInvariant {
 	return slices.DeleteFunc(slices.Clone(w.all), func(v *watchedInvariant) bool {
-		return v.hasAlwaysFailed() || v.heldFor >= w.run.repairTime() || errors.As(v.trend.err, new(noValuesError))
+		return v.hasAlwaysFailed() || v.heldFor >= w.repairTime || errors.As(v.trend.err, new(noValuesError))
 	})
 }
 
@@ -134,9 +135,9 @@ func (w *invariantWatch) observeQuietPeriod(ctx context.Context) {
 	}
 }
 
-// timeToNextFault returns how soon the next strike is planned. That is unknown, and long, if the remaining ones are all overdue.
+// timeToNextFault returns how soon the next strike is planned. It is [facts.Never] if the remaining ones are all overdue.
 func (l *lanes) timeToNextFault() (left time.Duration, isPlanned bool) {
-	left = time.Hour
+	left = facts.Never
 	for _, s := range l.snapshot() {
 		if s.State != history.Planned {
 			continue

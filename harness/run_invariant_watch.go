@@ -18,6 +18,7 @@ type invariantWatch struct {
 	run          *run
 	all          []*watchedInvariant
 	acknowledged *acknowledgements // may be nil
+	repairTime   time.Duration     // see [run.repairTime]
 
 	// The current period is a time without a fault, in which the load is either running or stopped.
 	periodStart time.Time
@@ -47,7 +48,7 @@ type watchedInvariant struct {
 }
 
 func (r *run) newInvariantWatch() *invariantWatch {
-	w := &invariantWatch{run: r, acknowledged: newAcknowledgements(r.test)}
+	w := &invariantWatch{run: r, acknowledged: newAcknowledgements(r.test), repairTime: r.repairTime()}
 	for i, rule := range AboutOf(r.test.Target).Invariants {
 		w.all = append(w.all, &watchedInvariant{Invariant: rule, result: r.info.Invariants[i]})
 	}
@@ -148,15 +149,14 @@ func (v *watchedInvariant) hasAlwaysFailed() bool {
 
 // pause returns how long to wait before the next evaluation of an invariant that has not passed.
 func (w *invariantWatch) pause() time.Duration {
-	longest := w.run.repairTime() / 17 // an odd interval does not keep step with a periodic job
+	longest := w.repairTime / 17 // an odd interval does not keep step with a periodic job
 	return min(max(firstInvariantPause, time.Since(w.periodStart)/2), longest)
 }
 
 // settle repeats all invariants without load, because the work that one waits for may break another. It does so until the awaited ones are
 // decided, and at least until a time. It returns false if ctx ends first.
 func (w *invariantWatch) settle(ctx context.Context, awaited []*watchedInvariant, until time.Time) bool {
-	repairTime := w.run.repairTime()
-	deadline := w.periodSeen.Add(3 * repairTime) // for work that keeps making progress
+	deadline := w.periodSeen.Add(3 * w.repairTime) // for work that keeps making progress
 	for {
 		began := time.Now()
 		if !w.evaluateAll(ctx) {
@@ -165,12 +165,12 @@ func (w *invariantWatch) settle(ctx context.Context, awaited []*watchedInvariant
 
 		pause := time.Until(until)
 		waitingFor := "the work to settle before the checks"
-		open := slices.IndexFunc(awaited, func(v *watchedInvariant) bool { return !v.trend.isDecided(repairTime) })
+		open := slices.IndexFunc(awaited, func(v *watchedInvariant) bool { return !v.trend.isDecided(w.repairTime) })
 		switch {
 		case open < 0 && !began.Before(until), !time.Now().Before(deadline):
 			return true
 		case open >= 0:
-			due := awaited[open].trend.decidedAt(repairTime)
+			due := awaited[open].trend.decidedAt(w.repairTime)
 			pause = min(w.pause(), time.Until(deadline), max(time.Until(due), firstInvariantPause))
 			waitingFor = `the check "` + awaited[open].Name + `" to pass`
 		}
@@ -203,7 +203,7 @@ func (w *invariantWatch) setResult(v *watchedInvariant, hasSettled bool) {
 		result.Reason = "checked nothing, because " + t.err.Error()
 	case t.err != nil:
 		result.Reason = "could not run: " + r.describe(t.err)
-	case t.failure != nil && t.isDecided(r.repairTime()):
+	case t.failure != nil && t.isDecided(w.repairTime):
 		result.Verdict = Invalid
 		result.FailedAt = v.failedFirst
 		if v.hasPendingWork { // its earlier failures may have been harmless

@@ -78,6 +78,7 @@ func (r *run) settleInvariants(ctx context.Context) {
 
 	r.watcher.phase(PhaseFinal, "running the checks", 0)
 	w := r.invariants
+	w.repairTime = r.repairTime() // it depends on how the load has ended
 	w.beginPeriod(loadEnd, false)
 	hasSettled := w.settle(ctx, w.all, settled)
 	w.conclude(hasSettled)
