@@ -264,6 +264,7 @@ func (t *composeTarget) Start(ctx context.Context, env harness.Env) (harness.Clu
 		return nil, err
 	}
 	t.choices.ApplyTo(p)
+	t.noteVolumes(p, env)
 
 	serving := t.serving
 	serving.clients = serving.clients.ForCluster(t.accessIn(p), containerFiles(host))
@@ -281,6 +282,17 @@ func (t *composeTarget) Start(ctx context.Context, env harness.Env) (harness.Clu
 		return nil, errors.Join(serving.secrets.Error(err), cluster.Stop(context.WithoutCancel(ctx)))
 	}
 	return cluster, nil
+}
+
+// noteVolumes stores with the run which data the project does not keep.
+func (t *composeTarget) noteVolumes(p *project.Project, env harness.Env) {
+	if env.Event == nil {
+		return
+	}
+	servesDatastore := t.serving.clients.Protocol().Family != nil
+	for _, note := range t.choices.VolumeNotes(p, servesDatastore) {
+		env.Event(harness.Event{Kind: harness.Noticed, Text: note})
+	}
 }
 
 // accessIn completes the plan's login with the one that the configuration of a project implies.

@@ -54,7 +54,7 @@ func (c *Container) SetImage(image Image) {
 // AddVolumes mounts an anonymous volume at each directory that has no mount yet.
 func (c *Container) AddVolumes(dirs []string) {
 	for _, dir := range dirs {
-		c.AddMount(Mount{Store: NewVolume(dir), Target: dir, isImplied: true})
+		c.AddMount(Mount{Store: NewVolume(dir), Target: dir, isImplied: true, isOfImage: true})
 	}
 }
 

@@ -54,6 +54,8 @@ type Mount struct {
 	NoCopy   bool // a volume does not get the image's files
 
 	isImplied bool // by the image or by "volumes_from", and not declared by the service
+	// isOfImage is set for the anonymous volume that a VOLUME of an image creates, also in a container that inherits it.
+	isOfImage bool
 }
 
 // IsWithin reports whether a clean, slash-separated path is a directory or lies below it.
@@ -71,6 +73,9 @@ func (c *Container) MountOf(name string) (found Mount, ok bool) {
 	}
 	return found, ok
 }
+
+// IsDeclared reports whether the Compose file asks for the mount, so that it may outlast its container.
+func (m Mount) IsDeclared() bool { return !m.isOfImage && m.Store.Kind != DataDir }
 
 // AddMount adds a mount, unless something else is mounted at the same path.
 func (c *Container) AddMount(added Mount) {

@@ -96,7 +96,8 @@ func (in *inspection) failoverOf(c choice) (longest time.Duration) {
 	return max(longest, quickFailover)
 }
 
-// choicesOf adds the data directories that the members have reported, unless they are mounted already.
+// choicesOf adds the data directories that the members have reported, unless they are mounted already. It also adds those in an
+// anonymous volume that deserve a note, because a run knows only the plan.
 func (in *inspection) choicesOf(c choice) Choices {
 	choices := in.Choices
 	choices.Connect = namesOf(c.connect)
@@ -110,7 +111,8 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.ApplyTo(placed)
 	for _, s := range c.members {
 		for _, dir := range dataDirsOf(s) {
-			if needsDataDir(placed.Container(s.Node), dir) && !slices.Contains(choices.Data[s.Node], dir) {
+			isHidden := slices.ContainsFunc(s.exposedData(), func(d exposedData) bool { return d.dir == dir && d.isAnonymous })
+			if (isHidden || needsDataDir(placed.Container(s.Node), dir)) && !slices.Contains(choices.Data[s.Node], dir) {
 				choices.Data[s.Node] = append(slices.Clip(choices.Data[s.Node]), dir)
 			}
 		}
@@ -248,34 +250,26 @@ func (in *inspection) describeData(choices Choices) string {
 	return strings.Join(kinds, "; ")
 }
 
-// dataNotes point out the members whose data is shared with others, or is in no volume.
+// dataNotes point out the members whose data is shared with others, or is not kept.
 func (in *inspection) dataNotes(c choice, choices Choices) (notes []string) {
 	placed := in.project.Clone()
 	choices.ApplyTo(placed)
-	var sharing, shared, volatile []string
+	var sharing, shared []string
+	exposed := map[string][]exposedData{}
 	for _, s := range c.members {
 		container := placed.Container(s.Node)
 		if dirs := placed.Shared(container); len(dirs) > 0 && len(placed.OnDisk(container)) == 0 {
 			sharing = append(sharing, s.Node)
 			shared = append(shared, dirs...)
 		}
-		isUnmounted := func(dir string) bool {
-			_, isMounted := s.MountOf(dir)
-			return !isMounted
-		}
-		if s.facts != nil && slices.ContainsFunc(dataDirsOf(s), isUnmounted) {
-			volatile = append(volatile, s.Node)
-		}
+		exposed[s.Node] = s.exposedData()
 	}
 
 	if len(sharing) > 0 {
 		notes = append(notes, fmt.Sprintf("%s is shared by %s, so the only disk fault that reaches it is unplug:all",
 			prose.And(slices.Compact(slices.Sorted(slices.Values(shared)))), prose.And(sharing)))
 	}
-	if len(volatile) > 0 {
-		notes = append(notes, "the data of "+prose.And(volatile)+" is in no volume, so Compose loses it when it recreates a container")
-	}
-	return notes
+	return append(notes, describeExposed(namesOf(c.members), func(node string) []exposedData { return exposed[node] })...)
 }
 
 func (in *inspection) describeOthers(others []*server) string {
