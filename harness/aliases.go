@@ -250,6 +250,7 @@ const (
 	Reached          = record.Reached
 	ReplicasInSync   = record.ReplicasInSync
 	ReplicasRepaired = record.ReplicasRepaired
+	WritesSynced     = record.WritesSynced
 	RightAnswer      = record.RightAnswer
 	RunSchema        = record.RunSchema
 	Stalled          = record.Stalled

@@ -40,7 +40,6 @@ func repeatedFrom(info RunInfo) Results {
 		Seed:       info.Seed,
 		Nodes:      append([]string{}, info.Nodes...),
 		Repro:      info.Repro,
-		Exclusions: info.Exclusions,
 		Require:    info.Require,
 		LeftOut:    info.LeftOut,
 		NotMade:    info.NotMade,
@@ -83,6 +82,7 @@ func (res *Results) setVerdict(j judge.Judgement) {
 	res.setDecision(j.Decision)
 	res.Interrupted = j.Facts.WasInterrupted() || j.Decision.Interrupted
 	res.Promises = j.State.Promises
+	res.Exclusions = j.Facts.Info.Exclusions
 	res.ByDefault = j.ByDefault
 	res.Checks = j.State.Checks
 	res.Findings = j.Findings

@@ -42,6 +42,8 @@ type node struct {
 	stuck  error         // of Restart, Resume, FreeDisk, ReviveDisk, Release
 	mute   error         // of ProcessInspector
 	narrow error         // of CanSqueeze, CanHangDisk, CanFailDisk and CanPause
+
+	isSynced bool // a power loss finds nothing to discard
 }
 
 var (
@@ -111,6 +113,8 @@ func (n *node) Wipe(ctx context.Context) error {
 func (n *node) CanForget() error { return n.keeps }
 
 func (n *node) Forget(ctx context.Context) (int64, error) { return 1000, n.Wipe(ctx) }
+
+func (n *node) DiscardedNothing() bool { return n.isSynced }
 
 func (n *node) CanDamage() error { return n.keeps }
 

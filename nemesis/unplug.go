@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -61,6 +62,7 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	}
 	injection := ended(killed, detail)
 	injection.Effects.LosesUnsynced = true
+	injection.Effects.DiscardedNothing = !slices.ContainsFunc(killed, mayHaveLostChanges)
 	return injection, nil
 }
 
@@ -71,6 +73,12 @@ func powerOff(ctx context.Context, n harness.Node) error {
 		return power.PowerOff(ctx)
 	}
 	return killNode(ctx, n)
+}
+
+// mayHaveLostChanges does not go by the bytes that Forget has counted, because a disk can also lose a rename or a truncation.
+func mayHaveLostChanges(v victim) bool {
+	disk, canTell := v.Node.(interface{ DiscardedNothing() bool })
+	return !canTell || !disk.DiscardedNothing()
 }
 
 // lostEntries returns how many changes to directories the nodes have just lost. Only simulated nodes count them.

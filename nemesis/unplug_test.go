@@ -26,3 +26,19 @@ func TestAFaultThatDestroysDataFinishesAfterTheLoadHasEnded(t *testing.T) {
 		})
 	}
 }
+
+func TestAPowerLossDiscardsNothingOnlyIfEveryNodeSaysSo(t *testing.T) {
+	for synced, want := range map[int]bool{0: false, 2: false, 3: true} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(3)
+			for _, n := range c.nodes[:synced] {
+				n.(*node).isSynced = true
+			}
+			injection := strike(t, nemesis.Unplug(nemesis.AllNodes), c, 1)
+			mustHeal(t, injection)
+			if injection.Effects.DiscardedNothing != want {
+				t.Errorf("with %d synced nodes, the effects are %+v", synced, injection.Effects)
+			}
+		})
+	}
+}

@@ -17,6 +17,9 @@ type Effects struct {
 	RemovesMembers bool `json:"removes_members,omitempty"`
 	// LosesUnsynced means that the nodes' disks discard the writes that were not fsynced, as in a power loss.
 	LosesUnsynced bool `json:"loses_unsynced,omitempty"`
+	// DiscardedNothing means that a power loss found nothing to discard on the disk of any of the nodes, so that it had the effect of a
+	// kill. It is false if that is unknown, as in the records of earlier releases.
+	DiscardedNothing bool `json:"discarded_nothing,omitempty"`
 	// FailsDisks means that the nodes' disks return I/O errors. With LosesUnsynced, a failed fsync is what discards the writes.
 	FailsDisks bool `json:"fails_disks,omitempty"`
 	// FillsDisks means that the nodes' disks have no free space.

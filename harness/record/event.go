@@ -93,6 +93,9 @@ const (
 	// ReplicasRepaired means that capsize has made the replicas agree, as an operator would with a repair. Text says how. For is how
 	// long they had been seen to differ, or 0 if they were not compared.
 	ReplicasRepaired EventKind = "repaired"
+	// WritesSynced means that every node is set to sync a write before it acknowledges it, so that the promises exclude neither a power
+	// loss nor a kill. Text has the setting.
+	WritesSynced EventKind = "writes-synced"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -100,7 +103,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	switch *k = EventKind(text); *k {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
-		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired:
+		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired, WritesSynced:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,6 +44,32 @@ func (r ring) noteDefaults(ctx context.Context, n *nodes.Node) (err error) {
 		n.Note(note)
 	}
 	return nil
+}
+
+// reportSync reports a ring in which every node syncs its commit log before it acknowledges a write.
+func (r ring) reportSync(ctx context.Context, n *nodes.Node) error {
+	var modes []string
+	for _, member := range n.Cluster().Members() {
+		settings, err := r.coordinatorOn(member, observer).settings(ctx)
+		if err != nil {
+			return fmt.Errorf("%s: %w", member.Name(), err)
+		}
+		modes = append(modes, settings[commitLogSync])
+	}
+	if setting, isSynced := describeSync(modes); isSynced {
+		n.Cluster().ReportSyncedWrites(setting)
+	}
+	return nil
+}
+
+// describeSync takes the value of commitlog_sync on each node, which is "" if the node hides it.
+func describeSync(modes []string) (setting string, isSynced bool) {
+	mayAcknowledgeEarly := func(mode string) bool { return mode != "batch" && mode != "group" }
+	if slices.ContainsFunc(modes, mayAcknowledgeEarly) {
+		return "", false
+	}
+	distinct := slices.Compact(slices.Sorted(slices.Values(modes)))
+	return commitLogSync + ": " + strings.Join(distinct, " or "), true
 }
 
 // describe returns notes for the report.

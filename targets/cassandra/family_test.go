@@ -88,3 +88,16 @@ func TestSchema(t *testing.T) {
 		}
 	}
 }
+
+func TestARingSyncsOnlyIfEveryNodeDoes(t *testing.T) {
+	for modes, want := range map[string]string{
+		"batch,batch":    "commitlog_sync: batch",
+		"group,batch":    "commitlog_sync: batch or group",
+		"batch,periodic": "",
+		"batch,":         "", // a node hides its settings
+	} {
+		if setting, isSynced := describeSync(strings.Split(modes, ",")); setting != want || isSynced != (want != "") {
+			t.Errorf("%s: got %q, %t", modes, setting, isSynced)
+		}
+	}
+}

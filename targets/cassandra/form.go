@@ -28,6 +28,7 @@ func (r ring) form(ctx context.Context, c *nodes.Cluster) error {
 		{first, func(ctx context.Context, _ *nodes.Node) error { return r.readFromAll(ctx, c) }},
 		{all, r.warmUp},
 		{first, r.noteDefaults},
+		{first, r.reportSync},
 	}
 	for _, step := range steps {
 		for _, n := range step.nodes {

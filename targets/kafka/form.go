@@ -38,6 +38,7 @@ func (l listener) form(ctx context.Context, c *nodes.Cluster) error {
 	steps := []func(context.Context) error{
 		all.checkMembership,
 		func(ctx context.Context) error { return all.checkSettings(ctx, needed) },
+		all.reportSync,
 		client.warmUp,
 		func(ctx context.Context) error { return client.findCoordinators(ctx, needed) },
 		func(ctx context.Context) error { return l.current(ctx, c) },
@@ -107,6 +108,21 @@ func (all brokers) checkSettings(ctx context.Context, needed []coordinatorKind) 
 	if first.node.Cluster().Project() != nil {
 		first.node.Note(describeSettings(config, replicas))
 	}
+	return nil
+}
+
+// reportSync reports a cluster in which every broker syncs each record. The tested topics inherit that setting.
+func (all brokers) reportSync(ctx context.Context) error {
+	for _, b := range all {
+		config, err := b.configuration(ctx, b.id)
+		if err != nil && !isUnauthorized(err) {
+			return err
+		}
+		if config[flushMessages] != "1" {
+			return nil
+		}
+	}
+	all[0].node.Cluster().ReportSyncedWrites(flushMessages + "=1")
 	return nil
 }
 

@@ -183,7 +183,11 @@ func (s setting) processes(m nodes.Member) []nodes.Process {
 
 // form creates the bucket. It retries, because the servers refuse until they have elected a leader.
 func (s setting) form(ctx context.Context, c *nodes.Cluster) error {
-	return c.Members()[0].Until(ctx, s.makeBucket)
+	first := c.Members()[0]
+	if s.configured(first.Member())[syncKey] == "always" { // all members have the same options
+		c.ReportSyncedWrites(syncKey + ": always")
+	}
+	return first.Until(ctx, s.makeBucket)
 }
 
 // makeBucket creates the bucket, or the stream of the queues under the same name, unless it exists.

@@ -114,8 +114,13 @@ func (n *Node) Forget(ctx context.Context) (bytes int64, err error) {
 		return own, err
 	}
 	shared, err := n.cluster.shared.powerOff(ctx, n)
+	lostMetadata := n.simulated != nil && n.simulated.MayHaveLostMetadata() // a real disk includes that in its count
+	n.keptAll.Store(err == nil && own+shared == 0 && !lostMetadata)
 	return own + shared, err
 }
+
+// DiscardedNothing reports whether the last call of [Node.Forget] has changed neither data nor metadata. It says nothing about /dev/shm.
+func (n *Node) DiscardedNothing() bool { return n.keptAll.Load() }
 
 // hasExited reports whether the server is dead. It may exit by itself while a fault waits for it to reach a call site.
 func (n *Node) hasExited(ctx context.Context) bool {

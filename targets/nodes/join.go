@@ -232,6 +232,16 @@ func (c *Cluster) ReportRepair(text string, differedFor time.Duration) {
 	c.env.Event(harness.Event{Kind: harness.ReplicasRepaired, Text: text, For: differedFor})
 }
 
+// ReportSyncedWrites records that every member has a setting with which its vendor promises to sync each write before acknowledging it.
+// The promises then exclude neither a power loss nor a kill.
+func (c *Cluster) ReportSyncedWrites(setting string) {
+	setting = printable(setting)
+	c.env.Event(harness.Event{Kind: harness.WritesSynced, Text: setting})
+	if c.Project() != nil {
+		c.env.Event(harness.Event{Kind: harness.Noticed, Text: "with " + setting + ", the promises also cover a power loss"})
+	}
+}
+
 // Note adds a remark about the node to the run's report.
 func (n *Node) Note(text string) {
 	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: text})

@@ -37,6 +37,7 @@ type Node struct {
 	acting  actionLock // held during an action on the processes
 	down    atomic.Bool
 	isOff   atomic.Bool // since a power loss, no process has started
+	keptAll atomic.Bool // the last power loss has left the disks as they were
 	leaving atomic.Bool // its removal from the membership has begun, but is not confirmed
 	ended   sync.Map    // has the names of the processes that were ended alone
 	forced  sync.Map    // has the names of the processes that were killed because they outlasted a stop

@@ -115,6 +115,7 @@ func (j *session) screen(rec facts.Record) rules.State {
 		rec.Info.Accesses = consistency.AccessesOf(j.checker)
 	}
 	rec.History = facts.Annotate(rec.Info, rec.History)
+	rec = facts.WithObservedDurability(rec)
 	j.byDefault = rec.Info.Command != "" && len(rec.Info.Promises) == 0
 	j.facts = facts.Of(rec)
 

@@ -67,6 +67,8 @@ type SimulatedFaults interface {
 	harness.Breakpointer
 	// LostEntries returns how many changes to directories the last power loss has discarded.
 	LostEntries() int
+	// MayHaveLostMetadata reports whether the last power loss has discarded such a change, or has met a file with an unsynced size.
+	MayHaveLostMetadata() bool
 }
 
 // Simulator is a nodes.Host without agents. Its methods may be called once it has been opened.

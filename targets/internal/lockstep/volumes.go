@@ -100,5 +100,6 @@ func (m *machine) ForgetSharedWrites(context.Context) (int64, error) {
 	loss, err := disks.shared.model.PowerLoss(m.rng)
 	disks.hasLostWrites = disks.hasLostWrites || loss.Bytes > 0
 	m.disk.lostEntries += loss.Entries
+	m.disk.resizedFiles += loss.Resized
 	return loss.Bytes, err
 }

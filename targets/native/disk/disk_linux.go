@@ -131,8 +131,8 @@ func syncIfPresent(path string) error {
 	return errors.Join(unix.Fsync(fd), unix.Close(fd))
 }
 
-// Forget undoes all that was not synced, and returns how many written bytes that were. No process may have a file of
-// the disk open.
+// Forget undoes all that was not synced, and returns how many written bytes that were. A loss of only metadata, such as a rename or a
+// truncation, counts as one byte, so that 0 means that the disk is unchanged. No process may have a file of the disk open.
 func (d *Disk) Forget() (int64, error) { return d.ask(request{Forget: true}) }
 
 // SetMode changes the mode of the disk unless it is "", and returns how many syncs the disk has blocked so far.

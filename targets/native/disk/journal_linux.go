@@ -228,8 +228,9 @@ func (j *journal) syncAll() {
 	j.commit()
 }
 
-// forget undoes everything that is not durable, and returns how many written bytes were lost.
+// forget undoes everything that is not durable, and returns how many written bytes were lost: see [Disk.Forget].
 func (j *journal) forget() (lost int64, err error) {
+	hasChanges := len(j.files) > 0 || len(j.names) > 0
 	for _, u := range j.files { // first, so that a full disk has room for the old pages
 		lost += u.written
 		err = errors.Join(err, u.dropAppended())
@@ -241,5 +242,8 @@ func (j *journal) forget() (lost int64, err error) {
 		err = errors.Join(err, undo())
 	}
 	j.syncAll()
+	if hasChanges {
+		lost = max(lost, 1)
+	}
 	return lost, err
 }

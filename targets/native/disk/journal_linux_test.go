@@ -26,3 +26,13 @@ func TestARemovedDirectoryComesBackWithItsOwner(t *testing.T) {
 		t.Errorf("it belongs to %d:%d, error %v", now.Uid, now.Gid, err)
 	}
 }
+
+func TestALossOfOnlyMetadataIsNotNothing(t *testing.T) {
+	j := newJournal(0)
+	j.names = append(j.names, func() error { return nil })
+	for _, want := range []int64{1, 0} {
+		if lost, err := j.forget(); lost != want || err != nil {
+			t.Errorf("lost %d bytes, want %d; error %v", lost, want, err)
+		}
+	}
+}

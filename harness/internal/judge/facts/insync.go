@@ -58,6 +58,7 @@ func SurvivingReplicas(s history.Strike, rec Record) []string {
 // onlyStopsNodes reports whether a fault is known to leave the nodes that it spares as they are. Any other fault, such as packet loss,
 // may make the cluster remove a healthy replica from those in sync.
 func onlyStopsNodes(e history.Effects) bool {
+	e.DiscardedNothing = false
 	return slices.Contains([]history.Effects{{Pauses: true}, {Restarts: true}, {Restarts: true, LosesUnsynced: true}}, e)
 }
 

@@ -16,16 +16,20 @@ type Loss struct {
 	window time.Duration // the age of the oldest write that may be lost; 0 means any age
 	// forked has the nodes that kept their data, if the others began a different log. They may show the old state at any later time.
 	forked []string
+	// outlived reports whether a write was read back after the fault. It is nil if that would prove nothing.
+	outlived func(write *history.Pair) bool
 }
 
 // Losses are the permitted losses of a run. They explain an anomaly if one of them lies within its proof.
 type Losses []Loss
 
-// MajorityWipes returns the faults that erased the disks of more than half of the nodes at once. Damaged nodes count too.
+// MajorityWipes returns the faults that erased the disks of more than half of the nodes at once. Nodes that were damaged before the
+// wiped ones returned count too.
 func MajorityWipes(rec Record) Losses {
-	damaged := DamageIn(rec.History.Strikes).Nodes()
+	damage := DamageIn(rec.History.Strikes)
 	var all Losses
 	for _, s := range rec.History.Strikes {
+		damaged := slices.DeleteFunc(damage.Nodes(), func(node string) bool { return s.End > 0 && !damage.HadHit(node, s.End) })
 		if s.Struck() && Wipes(s.Effects) && IsMajority(slices.Concat(s.Nodes, damaged), rec.Info) {
 			all = append(all, Loss{Strike: s, forked: forkedBy(s, rec)})
 		}
@@ -47,7 +51,7 @@ func ExcludedBy(e consistency.Exclusion, rec Record) Losses {
 	var all Losses
 	for _, s := range rec.History.Strikes {
 		if s.Struck() && CoversFault(e, s.Fault, s.Effects) && len(SurvivingReplicas(s, rec)) == 0 {
-			l := Loss{Strike: s, window: e.Window}
+			l := Loss{Strike: s, window: e.Window, outlived: readBackAfter(s, rec)}
 			if Wipes(s.Effects) {
 				l.forked = forkedBy(s, rec)
 			}
@@ -133,21 +137,23 @@ func (l Loss) survivors(proof []history.Pair) []history.Pair {
 	})
 }
 
-// mayUndo reports whether an operation was invoked before the loss, and recently enough to be lost in it. Clock skew
-// has its own rule.
+// mayUndo reports whether an operation was invoked before the loss, recently enough to be lost in it, and is not known to have
+// outlived it. Clock skew has its own rule.
 func (l Loss) mayUndo(op *history.Pair) bool {
 	if l.isSkew() {
 		return l.mayLoseToSkew(op)
 	}
 	recent := l.window == 0 || !op.Returned() || op.Return >= l.Strike.Began-l.window
-	return op.Call <= l.Strike.Start && recent
+	return op.Call <= l.Strike.Start && recent && (l.outlived == nil || !l.outlived(op))
 }
 
 // CoversFault is Covers for a fault that has been injected, so that its effects are known.
 func CoversFault(e consistency.Exclusion, fault string, effects history.Effects) bool {
 	switch e.Fault {
 	case "unplug":
-		return effects.LosesUnsynced
+		return effects.LosesUnsynced && !effects.DiscardedNothing
+	case "kill":
+		return e.Covers(fault) || effects.DiscardedNothing
 	case "wipe":
 		return Wipes(effects)
 	}

@@ -20,7 +20,7 @@ var wipedMajority = &Rule{
 	OfHistory: true,
 	After:     []*Rule{laggingQueues},
 	Doc: "No system can survive a fault that erases the disks of a majority of its nodes, or of the nodes of one role. Nodes whose files " +
-		"were damaged at any time count too. An anomaly that such a fault explains breaks neither a promise nor a requirement.",
+		"were damaged before that fault healed count too. An anomaly that such a fault explains breaks neither a promise nor a requirement.",
 	Remedy: remedy.Textf("to test durability, wipe only a minority of the nodes"),
 	Apply: func(p *Pass) {
 		wiped := facts.MajorityWipes(p.Record)
@@ -49,7 +49,9 @@ var excludedFaults = &Rule{
 	OfHistory: true,
 	After:     []*Rule{wipedMajority},
 	Doc: "A vendor may document that a kind of fault loses acknowledged writes. An anomaly breaks no promise if such faults explain all " +
-		"of its instances, but it still breaks what you require. A power loss is not excluded if a replica that was in sync stayed up.",
+		"of its instances, but it still breaks what you require. A power loss is not excluded if a replica that was in sync stayed up. " +
+		"One that is known to have discarded nothing counts as a kill. Neither is excluded if every node is set to sync a write before " +
+		"it acknowledges it. On a single node, neither explains the loss of an element that was read after the restart.",
 	Remedy: remedy.Textf("to treat the loss as a violation, use %s", remedy.Set("require", string(consistency.Durable))),
 	Apply: func(p *Pass) {
 		for _, c := range p.Standing() {

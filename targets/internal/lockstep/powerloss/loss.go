@@ -13,6 +13,7 @@ type Loss struct {
 	Bytes      int64 // written, but not synced
 	Entries    int   // creations, removals, renames and changes of extended attributes
 	TornWrites int   // writes of which only some sectors survived
+	Resized    int   // files with unsynced changes other than writes, such as truncations, which may or may not have survived
 }
 
 // PowerLoss discards pending changes and makes the real directory match the result, which includes removing entries that were never
@@ -38,6 +39,9 @@ func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
 	r.loseEntries()
 	r.findSurvivors(d.root)
 	for i, f := range r.unsynced {
+		if f.isResized() {
+			r.loss.Resized++
+		}
 		f.loseUnsynced(rng, &r.loss, r.mustDiscard(f, r.unsynced[i+1:]))
 	}
 	r.loseAttributes()

@@ -193,3 +193,8 @@ func (v *versions) lastChangeOf(index int64) uint64 {
 	}
 	return v.through[index]
 }
+
+// isResized reports whether a pending change of the file is not a write.
+func (f *file) isResized() bool {
+	return slices.ContainsFunc(f.pending, func(c dataChange) bool { return !c.isWrite() })
+}
