@@ -114,6 +114,8 @@ type Results struct {
 	Failover string `json:"failover,omitempty"`
 	// LongOutage is nil unless a fault on a minority stopped the healthy majority.
 	LongOutage *LongOutage `json:"long_outage,omitempty"`
+	// OtherLongOutages has the longest outage of each further kind of operation that stopped.
+	OtherLongOutages []LongOutage `json:"other_long_outages,omitempty"`
 	// JournalReplay is set if a finding followed a simulated power loss.
 	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
 	// ControlLength is set if the verdict about an [Application] relies on its baseline, because the run has no control. It is how long the

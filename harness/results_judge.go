@@ -73,6 +73,7 @@ func (res *Results) setMeasurements(j judge.Judgement) {
 	res.Recovery = metrics.Recovery
 	res.UnreliableTiming = metrics.UnreliableTiming
 	res.LongOutage = metrics.LongOutage
+	res.OtherLongOutages = metrics.OtherLongOutages
 	res.Failover = metrics.Failover.String()
 	res.Accounting = j.State.Accounting
 	res.Power = j.State.Power

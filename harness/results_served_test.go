@@ -194,6 +194,63 @@ func TestALongOutageOfTheHealthyMajority(t *testing.T) {
 	}
 }
 
+func TestALongOutageOfOneKindOfOperation(t *testing.T) {
+	for name, c := range map[string]struct {
+		during map[string]response // on the healthy nodes; other operations are quick
+		length time.Duration
+		want   []string // "" stands for all writes
+	}{
+		"one of two reads":     {map[string]response{"contains": rejects}, time.Hour, []string{"contains"}},
+		"one of two writes":    {map[string]response{"cas": rejects}, time.Hour, []string{"cas"}},
+		"a read and a write":   {map[string]response{"cas": rejects, "read": rejects}, time.Hour, []string{"cas", "read"}},
+		"all writes, and more": {map[string]response{"cas": rejects, "write": rejects, "read": rejects}, time.Hour, []string{"", "read"}},
+		"a failover":           {map[string]response{"contains": rejects}, 3 * time.Second, nil},
+		"failed comparisons":   {map[string]response{"cas": mismatch}, time.Hour, nil},
+	} {
+		h := serving([]string{"cas", "write", "read", "contains"}, func(_, f string, since time.Duration) response {
+			if r, isAffected := c.during[f]; isAffected && since < c.length {
+				return r
+			}
+			return quick
+		})
+		if got := stoppedKinds(measured(h, threeNodes)); !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q stopped, want %q", name, got, c.want)
+		}
+	}
+
+	// Here the brief outages of all writes add up to a long one, but to much less than that of the kind.
+	alternating := serving([]string{"write", "cas"}, func(_, f string, _ time.Duration) response {
+		if f == "cas" {
+			return rejects
+		}
+		return quick
+	})
+	if got := stoppedKinds(measured(alternating, threeNodes)); !slices.Contains(got, "cas") {
+		t.Errorf("only %q stopped", got)
+	}
+
+	unsupported := serving([]string{"write", "cas"}, func(string, string, time.Duration) response { return quick })
+	for i := range unsupported.Pairs {
+		if p := &unsupported.Pairs[i]; p.F == "cas" && p.Call < faultEnd {
+			p.Outcome = history.Fail
+		}
+	}
+	if got := stoppedKinds(measured(unsupported, threeNodes)); slices.Contains(got, "cas") {
+		t.Errorf("%q stopped, although it had not worked before", got)
+	}
+}
+
+func stoppedKinds(res Results) (kinds []string) {
+	if res.LongOutage != nil {
+		kinds = append(kinds, res.LongOutage.F)
+	}
+	for _, o := range res.OtherLongOutages {
+		kinds = append(kinds, o.F)
+	}
+	slices.Sort(kinds)
+	return kinds
+}
+
 func TestAnOutageIsTheTimeInWhichRequestsFailedOrWaited(t *testing.T) {
 	slow := response{outcome: history.OK, latency: 500 * ms}
 	failover := func(during, after response) func(time.Duration) response {

@@ -118,11 +118,16 @@ type WriteOutage struct {
 	UntilHeal bool    `json:"until_heal,omitempty"` // only the heal ended it
 }
 
-// LongOutage identifies the fault on a minority during which the healthy majority served no writes for much longer than a failover takes.
-// It does not affect the verdict, because a system need not survive every fault.
+// LongOutage identifies the fault on a minority during which the healthy majority served no writes, or no operations of a kind that
+// had worked before, for much longer than a failover takes. It does not affect the verdict, because a system need not survive every fault.
 type LongOutage struct {
-	Fault      int     `json:"fault"`       // the ID of a [FaultResult], whose Served has the length of the outage
+	Fault      int     `json:"fault"`       // the ID of a [FaultResult]
 	FailoverMS float64 `json:"failover_ms"` // [RunInfo].ExpectedFailover
+	// F is the function of the operations that stopped, such as "poll". It is "" if all writes stopped.
+	F string `json:"f,omitempty"`
+	// LengthMS and UntilHeal are like StoppedMS and UntilHeal of [Served], which are all that earlier releases recorded.
+	LengthMS  float64 `json:"length_ms,omitempty"`
+	UntilHeal bool    `json:"until_heal,omitempty"`
 }
 
 // RecoveryTest is the evidence for [consistency.Recovers]. Before the final reads, the load resumes until every node serves its clients as it did
@@ -136,6 +141,9 @@ type RecoveryTest struct {
 type Attempts struct {
 	Node   string `json:"node"`
 	Writes bool   `json:"writes"`
+	// F limits the summary to the operations with one function, such as "poll". Such a summary follows the one of all writes or reads,
+	// in which F is "". Earlier releases recorded only those.
+	F      string `json:"f,omitempty"`
 	Served bool   `json:"served"` // a read succeeded, or a write changed something
 	// Failures counts those since the last success. The first of them was invoked at FailingSince.
 	Failures     int             `json:"failures,omitempty"`

@@ -19,6 +19,7 @@ type Metrics struct {
 	// UnreliableTiming says why timeouts and latencies are inconclusive, or is "".
 	UnreliableTiming string
 	LongOutage       *record.LongOutage
+	OtherLongOutages []record.LongOutage
 	Failover         Failover
 }
 
@@ -28,7 +29,10 @@ func (f *Facts) Measure(wrong map[int]bool) Metrics {
 	baseline := m.measureClientTime(WithoutDamagedClients(f.History), f.Info, wrong)
 	m.Faults = WithServed(m.Faults, f.History, f.Info, wrong)
 	m.UnreliableTiming = cmp.Or(WaitsByClock(f.Events), tooBusy(f.Record, baseline))
-	m.LongOutage = m.longestOutage(f.Record)
+	if outages := m.longOutages(f.Record); len(outages) > 0 {
+		m.LongOutage = &outages[0]
+		m.OtherLongOutages = outages[1:]
+	}
 	m.Failover = m.failoverIn(f.Record)
 	return m
 }

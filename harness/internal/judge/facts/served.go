@@ -38,15 +38,21 @@ func servedDuring(s history.Strike, timeline availability.Timeline, loadEnd time
 		served.Outage = writeOutageOf(timeline.Outages(others, s.Start, heal))
 	}
 
-	healthy := others
-	if isPartial(s, info) {
-		_, healthy = availability.Sides(nil) // either side can form a majority with the nodes in between
-	}
-	if stop, isKnown := timeline.Stop(healthy, s.Start, heal); isKnown {
+	if stop, isKnown := timeline.Stop(healthyDuring(s, info), s.Start, heal); isKnown {
 		served.StoppedMS = new(millis.Of(stop.Total))
 		served.UntilHeal = stop.AtEnd > UsualFailover
 	}
 	return served
+}
+
+// healthyDuring returns the nodes that should continue to serve during a fault.
+func healthyDuring(s history.Strike, info record.RunInfo) availability.Nodes {
+	affected := s.Nodes
+	if isPartial(s, info) {
+		affected = nil // either side can form a majority with the nodes in between
+	}
+	_, healthy := availability.Sides(affected)
+	return healthy
 }
 
 // isPartial reports whether a fault separates two groups of nodes that can both reach a third.
@@ -78,20 +84,19 @@ func lostTo(s history.Strike, info record.RunInfo) []string {
 	return s.Nodes
 }
 
-// longOutage returns the length beyond which no failover explains an outage. The expected time is already an upper bound.
-func longOutage(failover time.Duration) time.Duration {
-	return failover + max(failover/2, UsualFailover)
-}
-
 // Timeline returns when each node served reads and writes. It is empty for a history that does not say how many clients it had.
 func Timeline(h history.History, info record.RunInfo, wrong map[int]bool) availability.Timeline {
 	if info.Concurrency <= 0 {
 		return availability.Timeline{}
 	}
-	return availability.Of(availability.Run{
+	return availability.Of(sampledRun(h, info, wrong))
+}
+
+func sampledRun(h history.History, info record.RunInfo, wrong map[int]bool) availability.Run {
+	return availability.Run{
 		History: WithoutDamagedClients(h), End: LoadEnd(h, info), Patience: Patience + info.Regions.Allowance(), Wrong: wrong,
 		PatienceOf: requestPatience(h, info),
-	})
+	}
 }
 
 // WithServed returns the results of some faults with their field Served.
@@ -108,24 +113,4 @@ func WithServed(faults []record.FaultResult, h history.History, info record.RunI
 		}
 	}
 	return faults
-}
-
-// longestOutage returns nil if there was no long outage. Earlier releases did not record how long a failover should take.
-func (m Metrics) longestOutage(rec Record) *record.LongOutage {
-	failover := rec.Info.ExpectedFailover
-	if failover == 0 || m.UnreliableTiming != "" || rec.Info.Application != nil { // the grid shows the outages of an application
-		return nil
-	}
-	var found *record.LongOutage
-	longest := millis.Of(longOutage(failover))
-	for _, s := range rec.History.Strikes {
-		if !s.Struck() || !s.TookEffect {
-			continue
-		}
-		if stopped := faultWithID(m.Faults, s.ID).Served.StoppedMS; stopped != nil && *stopped > longest && sparesMajority(s, rec) {
-			longest = *stopped
-			found = &record.LongOutage{Fault: s.ID, FailoverMS: millis.Of(failover)}
-		}
-	}
-	return found
 }

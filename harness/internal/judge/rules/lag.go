@@ -19,7 +19,7 @@ var stuckReplica = &Rule{
 	Doc: fmt.Sprintf("A replica must catch up after the last fault. It is stuck if it reports that an error has stopped its replication, or if "+
 		"its position in the log has not changed for longer than each of these times: %s plus twice the expected failover time, the "+
 		"longest fault, and the wait before it was first seen at that position. A shorter pause is too weak as evidence, because retries "+
-		"back off and a replica may catch up in steps.", prose.HowLong(minOutage)),
+		"back off and a replica may catch up in steps.", prose.HowLong(facts.MinOutage)),
 	Remedy:    remedy.Textf("read the replica's log from the last heal on"),
 	Condition: caughtUp,
 	Apply: func(p *Pass) {
@@ -76,7 +76,7 @@ func longestLag(rec facts.Record, waitBegan time.Duration) (longest record.Event
 // an outage must last, after the two failovers that the deadlines allow. Retries back off while they fail, so a pause may also last as
 // long as a fault, or as the wait before it.
 func doubtAboutStall(rec facts.Record, lag record.Event, waitBegan time.Duration) string {
-	timeToRecover := minOutage + 2*rec.Info.ExpectedFailover
+	timeToRecover := facts.MinOutage + 2*rec.Info.ExpectedFailover
 	waitedBefore := lag.At - lag.For - waitBegan
 	possiblePause := max(timeToRecover, waitedBefore)
 	for _, s := range rec.History.Strikes {

@@ -38,9 +38,10 @@ var lastingOutage = &Rule{
 	ID:    "lasting-outage",
 	Stage: Detect,
 	Only:  recoveryTests,
-	Doc: "After the last fault, each node must serve writes and reads again if it did during the load. A node may turn them away if some " +
-		"healthy node did so before the first fault, as a replica does. The evidence is too weak if the failures are malformed responses, " +
-		"or if the first fault came too early to show what a healthy replica does.",
+	Doc: fmt.Sprintf("After the last fault, each node must serve writes and reads again if it did during the load. In a datastore, no "+
+		"kind of operation that it served, such as a poll, may keep failing for %s and until the deadline. A node may turn operations away "+
+		"if some healthy node did so before the first fault, as a replica does. The evidence is too weak if the failures are malformed "+
+		"responses, or if the first fault came too early to show what a healthy replica does.", prose.HowLong(facts.MinOutage)),
 	Remedy:    readLogsAfterHeal,
 	Condition: available,
 	Apply: func(p *Pass) {
@@ -53,7 +54,10 @@ var lastingOutage = &Rule{
 
 func outageLapse(rec facts.Record, o facts.Shortfall, normal facts.NormalService) (record.Finding, Lapse) {
 	operation := "read"
-	if o.Writes {
+	switch {
+	case o.F != "":
+		operation = o.F + " operation"
+	case o.Writes:
 		operation = "write"
 	}
 	endpoint := facts.EndpointOf(rec.Info, o.Node)
@@ -63,7 +67,7 @@ func outageLapse(rec facts.Record, o facts.Shortfall, normal facts.NormalService
 	}
 
 	lapse := Lapse{Doubt: doubtAbout(o.LastFailure)}
-	if !o.Everywhere && !normal.ShowsReplicas(o.Writes) {
+	if !o.Everywhere && !normal.ShowsReplicas(o.Attempts) {
 		lapse.Doubt = "the first fault came too early to show whether a healthy replica serves " + operation + "s"
 	}
 	f := record.Finding{

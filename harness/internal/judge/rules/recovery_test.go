@@ -1,5 +1,12 @@
 package rules_test
 
+import (
+	"testing"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
+)
+
 var _ = register(
 	example{
 		rule: "lasting-outage", fired: "invalid", missed: "valid",
@@ -67,3 +74,58 @@ var _ = register(
 		},
 	},
 )
+
+func swaps(op *history.Pair) bool { return op.F == "cas" }
+
+// withSwaps returns a run of a register in which each node also gets a cas every second, until the test of recovery has lasted 12 s.
+// Each cas leaves the value as it is.
+func withSwaps() *run {
+	const testEnd = recoveryStart + 12*sec
+	r := datastoreOf(registers)
+	r.each(func(op *history.Pair) {
+		op.Call += testEnd - finalStart
+		op.Due = op.Call
+		op.Return = op.Call + opLatency
+	}, final)
+	r.Info.FinalStart = testEnd
+	r.Info.Recovery.End = testEnd
+
+	for second := time.Duration(0); second < testEnd; second += sec {
+		if second >= loadEnd && second <= recoveryStart {
+			continue
+		}
+		value := min(second, recoveryStart+400*ms).Milliseconds() // of the latest write
+		for i, node := range r.Info.Nodes {
+			op := r.call("cas", node, second+time.Duration(i+1)*20*ms)
+			op.Input = []int64{value, value}
+			op.Recovery = second > recoveryStart
+		}
+	}
+	return r
+}
+
+func TestEachKindOfOperationMustRecover(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*run)
+		want   string
+	}{
+		"it works":               {func(*run) {}, "valid"},
+		"it never works again":   {func(r *run) { r.fail(swaps, since(faultStart)) }, "invalid"},
+		"it fails on one node":   {func(r *run) { r.fail(swaps, on("n3"), since(faultStart)) }, "invalid"},
+		"it works again, late":   {func(r *run) { r.fail(swaps, between(faultStart, recoveryStart+11*sec)) }, "valid"},
+		"it has never worked":    {func(r *run) { r.fail(swaps) }, "valid"},
+		"it is not called again": {func(r *run) { r.fail(swaps, since(faultStart)); r.drop(swaps, since(recoveryStart+2*sec)) }, "valid"},
+		"replicas turn it away":  {func(r *run) { r.fail(swaps, on("n3"), since(faultStart)); r.fail(swaps, on("n2")) }, "valid"},
+		"its comparisons all fail": {func(r *run) {
+			r.each(func(op *history.Pair) {
+				op.Input = []int64{-1, -1}
+				op.Outcome = history.Fail
+				op.ConditionFailed = true
+			}, swaps, since(faultStart))
+		}, "valid"},
+	} {
+		r := withSwaps()
+		c.change(r)
+		expectVerdict(t, name, r, c.want)
+	}
+}

@@ -18,9 +18,6 @@ import (
 // This file judges recovery without a test of recovery: in the histories of other tools, and in the runs of earlier releases. The only
 // evidence is then the end of the history.
 
-// minOutage is how long operations must fail after the last heal to show that a system has not recovered.
-const minOutage = 10 * time.Second
-
 var withoutRecoveryTest = &Scope{"histories without a test of recovery", func(f *facts.Facts) bool {
 	return f.Info.Recovery == nil && !f.UnderLoad().EndedBroken
 }}
@@ -29,11 +26,12 @@ var outageInHistory = &Rule{
 	ID:    "outage-in-history",
 	Stage: Detect,
 	Only:  withoutRecoveryTest,
-	Doc: fmt.Sprintf("Writes or reads must not keep failing on all nodes for %s after the last heal. This is checked if you require recovers, or if "+
-		"the history has final reads and is not from capsize's first release. If operations of the other kind succeeded meanwhile, the "+
+	Doc: fmt.Sprintf("Writes or reads must not keep failing on all nodes for %s after the last heal, and in the run of a datastore, neither "+
+		"must one kind of operation. This is checked if you require recovers, or if "+
+		"the history has final reads and is not from capsize's first release. If other operations succeeded meanwhile, the "+
 		"system is not blamed. The evidence is also too weak if the nodes may still have been starting, or if the operations timed out "+
 		"and the median latency exceeds half the timeout.",
-		prose.HowLong(minOutage)),
+		prose.HowLong(facts.MinOutage)),
 	Remedy:    readLogsAfterHeal,
 	Condition: available,
 	Apply: func(p *Pass) {
@@ -62,27 +60,27 @@ func endOfHistory(p *Pass) historyEnd {
 
 	after := facts.ServiceOf(p.History, p.Info.OpTimeout, func(op *history.Pair) bool { return op.Call >= healed })
 	for i, a := range after {
-		if a.LastFailure.End-a.FailingSince >= minOutage { // it has failed again since its last success
+		if a.LastFailure.End-a.FailingSince >= facts.MinOutage { // it has failed again since its last success
 			after[i].Served = false
 		}
 	}
 	normal := facts.NormalServiceOf(p.History, p.Info)
 	normal.Ready = true // there is no telling
-	shortfalls := normal.Shortfalls(after)
+	shortfalls := slices.DeleteFunc(normal.Shortfalls(after), func(o facts.Shortfall) bool { return o.F != "" && !o.IsFailing() })
 
-	isLong := func(o facts.Shortfall) bool { return o.Everywhere && o.LastFailure.End-healed >= minOutage }
+	isLong := func(o facts.Shortfall) bool { return o.Everywhere && o.LastFailure.End-healed >= facts.MinOutage }
 	if i := slices.IndexFunc(shortfalls, isLong); i >= 0 {
 		o := shortfalls[i]
 		end := historyEnd{isOutage: true}
 		end.finding, end.lapse = outageLapse(p.Record, o, normal)
-		if !after.ServedAnywhere(!o.Writes) {
+		if o.F == "" && !after.ServedAnywhere(!o.Writes) {
 			end.lapse.Doubt = cmp.Or(end.lapse.Doubt, earlierDoubt(p.Record, o, p.Counts().Latency))
 			return end
 		}
 
-		// Writes end with the load. If nothing worked until then, or a target reported its recovery later, they may have worked afterwards.
+		// Writes end with the load. If nothing worked until then, they may have worked afterwards.
 		duringLoad := facts.ServiceOf(p.History, 0, func(op *history.Pair) bool { return op.Call >= healed && !op.Final })
-		if duringLoad.ServedAnywhere(!o.Writes) && (p.Info.Command != "" || !p.Info.Recovered) {
+		if o.F != "" || duringLoad.ServedAnywhere(!o.Writes) {
 			end.lapse.Doubt = "other operations succeeded, and these were not tried again"
 			return end
 		}

@@ -1,5 +1,7 @@
 package rules_test
 
+import "testing"
+
 var _ = register(
 	example{
 		rule: "outage-in-history", fired: "invalid", missed: "unknown",
@@ -23,3 +25,19 @@ var _ = register(
 		},
 	},
 )
+
+func TestOtherOperationsDoNotHideAnOutageInAHistory(t *testing.T) {
+	for name, c := range map[string]struct {
+		failing []filter
+		want    string
+	}{
+		"all writes":         {[]filter{writes, since(faultStart)}, "unknown"},
+		"one kind":           {[]filter{swaps, since(faultStart)}, "unknown"},
+		"one kind, not long": {[]filter{swaps, since(loadEnd - 3*sec)}, "valid"},
+	} {
+		r := withSwaps()
+		r.skipRecoveryTest()
+		r.fail(c.failing...)
+		expectVerdict(t, name, r, c.want)
+	}
+}

@@ -120,7 +120,8 @@ func (c *Compared) AddTrial(kind Trial, in figure.Input) {
 		c.idleRuns = append(c.idleRuns, in)
 	}
 
-	result.hasLongOutage = r.LongOutage != nil && correctness.Kind(kind).IsLasting()
+	stoppedWrites := r.LongOutage != nil && r.LongOutage.F == "" // a comparison shows the outages of writes
+	result.hasLongOutage = stoppedWrites && correctness.Kind(kind).IsLasting()
 	if metric, measuresOutage := trialOutages[kind]; measuresOutage && (r.IsConclusive() || result.hasLongOutage) {
 		result.outage = run.MetricsOf(in)[metric.ofRun]
 	}

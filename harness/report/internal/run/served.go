@@ -224,23 +224,54 @@ func (u unserved) labelled() (texts []string) {
 	return texts
 }
 
-// longOutageText describes the long outage of a run in a sentence, or returns "".
+// longOutageText describes the long outages of a run in sentences, or returns "".
 func longOutageText(r harness.Results) string {
 	if r.LongOutage == nil {
 		return ""
 	}
-	at := slices.IndexFunc(r.Faults, func(f harness.FaultResult) bool { return f.ID == r.LongOutage.Fault })
-	if at < 0 {
+	first, isKnown := faultOfOutage(r, *r.LongOutage)
+	if !isKnown {
 		return ""
 	}
 
-	f := r.Faults[at]
-	length := layout.Span(layout.OrZero(f.Served.StoppedMS))
-	if f.Served.UntilHeal {
-		length += ", until the heal"
+	text := fmt.Sprintf("Long outage: during %s, the healthy majority served %s. A failover should take at most %s.",
+		figure.FaultText(first), whatStopped(*r.LongOutage, first), layout.Span(r.LongOutage.FailoverMS))
+	for _, o := range r.OtherLongOutages {
+		f, isKnown := faultOfOutage(r, o)
+		if !isKnown {
+			continue
+		}
+		text += " The majority also served " + whatStopped(o, f)
+		if f.ID != first.ID {
+			text += ", during " + figure.FaultText(f)
+		}
+		text += "."
 	}
-	return fmt.Sprintf("Long outage: during %s, the healthy majority served no writes for %s. A failover should take at most %s.",
-		figure.FaultText(f), length, layout.Span(r.LongOutage.FailoverMS))
+	return text
+}
+
+func faultOfOutage(r harness.Results, o harness.LongOutage) (harness.FaultResult, bool) {
+	at := slices.IndexFunc(r.Faults, func(f harness.FaultResult) bool { return f.ID == o.Fault })
+	if at < 0 {
+		return harness.FaultResult{}, false
+	}
+	return r.Faults[at], true
+}
+
+// whatStopped returns the object of "served", as in "no writes for 30 s".
+func whatStopped(o harness.LongOutage, during harness.FaultResult) string {
+	operations := layout.Clean(o.F, 40) + " operations"
+	if o.F == "" {
+		operations = "writes"
+		// The results of earlier releases have these only in the fault.
+		o.LengthMS = layout.OrZero(during.Served.StoppedMS)
+		o.UntilHeal = during.Served.UntilHeal
+	}
+	text := "no " + operations + " for " + layout.Span(o.LengthMS)
+	if o.UntilHeal {
+		text += ", until the heal"
+	}
+	return text
 }
 
 // FailoverPart is the fraction of a fault in which a cluster may still be failing over, or may not have noticed the fault.

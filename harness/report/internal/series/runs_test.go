@@ -163,3 +163,16 @@ func TestManyRunsSayWhatWasLeftOut(t *testing.T) {
 	reporttest.SaysOnce(t, "a nightly run", text.String(), summary)
 	reporttest.SaysOnce(t, "its summary", markdown.String(), "tested reads and writes")
 }
+
+func TestALongOutageNamesTheOperationsThatStopped(t *testing.T) {
+	in := reporttest.Partitioned(reporttest.Minority{}, 30*time.Second, 2*time.Second, time.Millisecond)
+	fault := in.Results.Faults[0].ID
+	in.Results.LongOutage = &harness.LongOutage{Fault: fault, FailoverMS: 5000, F: "poll", LengthMS: 30_000, UntilHeal: true}
+	in.Results.OtherLongOutages = []harness.LongOutage{{Fault: fault, FailoverMS: 5000, F: "commit", LengthMS: 20_000}}
+
+	const says = "served no poll operations for 30 s, until the heal. A failover should take at most 5 s. " +
+		"The majority also served no commit operations for 20 s."
+	if page := reporttest.Rendered(t, run.HTML, in); !strings.Contains(page, says) {
+		t.Errorf("the page lacks %q", says)
+	}
+}
