@@ -174,6 +174,16 @@ func TestOnlyPowerLossLosesUnsyncedWrites(t *testing.T) {
 			if losesEntries && !strings.Contains(o.file(t, "faults.jsonl"), "directory change") {
 				t.Error("no fault says that it has discarded a directory change")
 			}
+
+			const keptAll = `"discarded_nothing":true`
+			for line := range strings.Lines(o.file(t, "faults.jsonl")) {
+				if strings.Contains(line, keptAll) && (strings.Contains(line, "directory change") || !strings.Contains(line, "discarded 0 B")) {
+					t.Errorf("this fault has discarded something: %s", line)
+				}
+			}
+			if c.store == "-disk log -sync sync" && !strings.Contains(o.file(t, "faults.jsonl"), keptAll) {
+				t.Error("no power loss has found the disk synced")
+			}
 		})
 	}
 }
