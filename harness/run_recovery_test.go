@@ -216,3 +216,31 @@ func TestKeysThatTheFinalReadsDoNotGetToAreReported(t *testing.T) {
 		t.Errorf("%s: %s, error %v", res.Verdict, res.Reason, err)
 	}
 }
+
+// twoKindsOfRead turns half of the calls of threeKeys into a "contains".
+type twoKindsOfRead struct{ threeKeys }
+
+func (g twoKindsOfRead) Next(ask Ask) (Call, bool) {
+	call, more := g.threeKeys.Next(ask)
+	if ask.Rand.IntN(2) == 0 {
+		call.F = "contains"
+	}
+	return call, more
+}
+
+func TestTheTestOfRecoveryWaitsForEachKindOfOperation(t *testing.T) {
+	for downUntil, want := range map[time.Duration]Validity{35 * sec: Valid, time.Hour: Invalid} {
+		test := recoveryTest(t, func(a attempt) reaction { return refuses.when(a.F == "contains" && a.isAfterHeal() && a.at < downUntil) })
+		test.Workload.Kinds = append(test.Workload.Kinds, "contains")
+		generators := test.Workload.New
+		test.Workload.New = func(load Load) (Generator, Generator) {
+			_, final := generators(load)
+			return twoKindsOfRead{}, final
+		}
+
+		res, err := inBubble(t, test)
+		if err != nil || res.Verdict != want || strings.Contains(res.Reason, "contains operations still failed") != (want == Invalid) {
+			t.Errorf("down until %v: %s: %s, error %v", downUntil, res.Verdict, res.Reason, err)
+		}
+	}
+}
