@@ -240,6 +240,23 @@ func TestALongOutageOfOneKindOfOperation(t *testing.T) {
 	}
 }
 
+func TestAbortsAreAnOutageOnlyIfNothingElseIsServed(t *testing.T) {
+	for servedEvery, want := range map[time.Duration][]string{2 * time.Second: nil, time.Hour: {"read"}} {
+		h := serving([]string{"write", "read"}, func(_, f string, since time.Duration) response {
+			if f == "read" && since%servedEvery > 100*ms {
+				return rejects
+			}
+			return quick
+		})
+		for i := range h.Pairs {
+			h.Pairs[i].Aborted = h.Pairs[i].Outcome == history.Fail
+		}
+		if got := stoppedKinds(measured(h, threeNodes)); !slices.Equal(got, want) {
+			t.Errorf("with a success every %v, %q stopped", servedEvery, got)
+		}
+	}
+}
+
 func stoppedKinds(res Results) (kinds []string) {
 	if res.LongOutage != nil {
 		kinds = append(kinds, res.LongOutage.F)

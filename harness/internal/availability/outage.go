@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // request is an operation as an outage sees it. Unlike a period, it says nothing about the time until the next one.
@@ -110,4 +112,24 @@ func compareBools(a, b bool) int {
 		return 1
 	}
 	return -1
+}
+
+// OutagesOf is [Timeline.Outages] for the operations with one function: each that is served ends an outage. A failed comparison and a held
+// lock count as served. An abort does not, because a consumer group without a coordinator aborts every poll.
+func OutagesOf(f string, run Run, nodes Nodes, from, to time.Duration) Outages {
+	all := new(node)
+	for i := range run.History.Pairs {
+		p := &run.History.Pairs[i]
+		if p.F != f || !nodes(p.Node) || !p.InLoad() || p.RateLimited || p.Abandoned {
+			continue
+		}
+		end := run.End
+		if p.End >= 0 {
+			end = max(p.Return, p.Call)
+		}
+		isServed := p.Outcome == history.OK || p.ConditionFailed
+		all.record(request{call: p.Call, end: end, kind: Writes, failed: !isServed, wrote: isServed})
+	}
+	_, everyNode := Sides(nil)
+	return Timeline{nodes: map[string]*node{"": all}}.Outages(everyNode, from, to)
 }

@@ -107,16 +107,12 @@ type sample struct {
 }
 
 // Of returns the timeline of a run.
-func Of(run Run) Timeline { return OfFunction(run, "") }
-
-// OfFunction returns a timeline in which the operations with one function stand for the writes, so that [Timeline.Stop] measures the
-// outages of that function. It has no other operations. The function "" selects all, and leaves them their kinds.
-func OfFunction(run Run, f string) Timeline {
+func Of(run Run) Timeline {
 	t := Timeline{nodes: map[string]*node{}}
-	b := builder{Run: run, only: f, changes: faultChanges(run), heals: healTimes(run)}
+	b := builder{Run: run, changes: faultChanges(run), heals: healTimes(run)}
 	for i := range run.History.Pairs {
 		p := &run.History.Pairs[i]
-		if !p.InLoad() || p.Call >= run.End || p.RateLimited || p.Abandoned || f != "" && p.F != f {
+		if !p.InLoad() || p.Call >= run.End || p.RateLimited || p.Abandoned {
 			continue
 		}
 		if t.nodes[p.Node] == nil {
@@ -135,7 +131,6 @@ func OfFunction(run Run, f string) Timeline {
 
 type builder struct {
 	Run
-	only    string // the function of the operations to consider; "" means all
 	changes []time.Duration
 	heals   []time.Duration
 }
@@ -175,16 +170,8 @@ func HealOf(s history.Strike, loadEnd time.Duration) time.Duration {
 	return loadEnd
 }
 
-func (b builder) kindOf(p *history.Pair) Kind {
-	if b.only != "" {
-		return Writes
-	}
-	return KindOf(p)
-}
-
 func (b builder) add(n *node, p *history.Pair) {
-	kind := b.kindOf(p)
-	t := &n.tracks[kind]
+	t := &n.tracks[KindOf(p)]
 	next, isSample := b.sampleOf(p)
 	// An operation that is stuck holds its locks, so those that conflict with it are turned away at once, for as long as the outage lasts.
 	continuesOutage := metConflict(p) && t.latest != nil && t.latest.last == Unserved
@@ -194,8 +181,8 @@ func (b builder) add(n *node, p *history.Pair) {
 	next.failed = next.last == Unserved && (continuesOutage || !ChangedNothing(p))
 	next.wait = b.classifyWait(t, p, next)
 	n.record(request{
-		call: next.call, end: next.end, kind: kind,
-		isSlow: next.first == Unserved, failed: next.failed, wrote: kind == Writes && next.last != Unserved,
+		call: next.call, end: next.end, kind: KindOf(p),
+		isSlow: next.first == Unserved, failed: next.failed, wrote: KindOf(p) == Writes && next.last != Unserved,
 	})
 
 	if previous := t.latest; previous != nil {
@@ -251,8 +238,6 @@ func (b builder) sampleOf(p *history.Pair) (s sample, isSample bool) {
 	isSlow := p.Return-p.Call > max(b.Patience, b.PatienceOf[p.F])
 
 	switch {
-	case b.only != "" && ChangedNothing(p) && !p.Aborted: // the function works, although it shows nothing about writes
-		s.last = Served
 	case ChangedNothing(p):
 		return s, isSlow
 	case b.Wrong[p.Index] && (p.Outcome == history.OK || p.Malformed):

@@ -98,15 +98,15 @@ func servedKinds(h history.History) map[string]servedKind {
 	return kinds
 }
 
-// outagesOfKind measures how long the healthy nodes served no operation of a kind, during each fault before which it had worked.
+// outagesOfKind measures how long the healthy nodes served no operation of a kind, during each fault before which it had worked. Short
+// outages do not add up, because a healthy system aborts some operations all the time.
 func outagesOfKind(f string, kind servedKind, strikes []history.Strike, run availability.Run, info record.RunInfo) (all []record.LongOutage) {
-	timeline := availability.OfFunction(run, f)
 	for _, s := range strikes {
 		if kind.firstSuccess > s.Began {
 			continue
 		}
-		stop, _ := timeline.Stop(healthyDuring(s, info), s.Start, availability.HealOf(s, run.End))
-		all = append(all, record.LongOutage{Fault: s.ID, F: f, LengthMS: millis.Of(stop.Total), UntilHeal: stop.AtEnd > UsualFailover})
+		outage := writeOutageOf(availability.OutagesOf(f, run, healthyDuring(s, info), s.Start, availability.HealOf(s, run.End)))
+		all = append(all, record.LongOutage{Fault: s.ID, F: f, LengthMS: outage.LengthMS, UntilHeal: outage.UntilHeal})
 	}
 	return all
 }
