@@ -230,7 +230,9 @@ func (g twoKindsOfRead) Next(ask Ask) (Call, bool) {
 
 func TestTheTestOfRecoveryWaitsForEachKindOfOperation(t *testing.T) {
 	for downUntil, want := range map[time.Duration]Validity{35 * sec: Valid, time.Hour: Invalid} {
-		test := recoveryTest(t, func(a attempt) reaction { return refuses.when(a.F == "contains" && a.isAfterHeal() && a.at < downUntil) })
+		test := recoveryTest(t, func(a attempt) reaction {
+			return refuses.when(a.F == "contains" && a.isAfterHeal() && a.at < downUntil)
+		})
 		test.Workload.Kinds = append(test.Workload.Kinds, "contains")
 		generators := test.Workload.New
 		test.Workload.New = func(load Load) (Generator, Generator) {
