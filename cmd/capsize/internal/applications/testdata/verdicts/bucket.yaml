@@ -1,0 +1,3 @@
+compose: bucket.compose.yaml
+calls:
+  browse: GET /products

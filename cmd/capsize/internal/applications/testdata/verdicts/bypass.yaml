@@ -1,0 +1,3 @@
+compose: bypass.compose.yaml
+calls:
+  browse: GET /products

@@ -1,0 +1,5 @@
+compose: polling.compose.yaml
+calls:
+  order: |
+    POST /orders {"id": {value}}
+    until GET /orders/{previous:.id} -> .done

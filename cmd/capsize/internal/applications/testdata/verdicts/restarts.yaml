@@ -1,0 +1,5 @@
+compose: restarts.compose.yaml
+calls:
+  order: |
+    POST /orders {"id": {value}}
+    until GET /orders/{previous:.id} -> .done

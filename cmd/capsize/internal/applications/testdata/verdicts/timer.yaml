@@ -1,0 +1,3 @@
+compose: timer.compose.yaml
+calls:
+  browse: GET /products

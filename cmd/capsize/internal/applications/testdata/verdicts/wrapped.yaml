@@ -1,0 +1,4 @@
+compose: wrapped.compose.yaml
+connect: [api]
+calls:
+  browse: GET /products
