@@ -51,7 +51,7 @@ func (rec *Recorded) complete(h history.History, folder store.Folder) error {
 	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
 	rec.Events = append(rec.Events, withActions(events)...)
 	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
-		rec.History.Unclear = "a client violated the client protocol, so responses may have been matched to the wrong requests"
+		rec.History.Unclear = "a client failed, so the history may have wrong responses, or outages that the system never had"
 	}
 	return err
 }

@@ -62,7 +62,7 @@ const (
 	NodeStarting EventKind = "starting"       // only in runs of earlier releases: the server seemed to be starting still; Text says why
 	WaitsByClock EventKind = "waits-by-clock" // the thread Text waits for a time of a wall clock that is shifted
 	DiskFull     EventKind = "disk-full"      // the node ran out of space although no fault filled its disk: Text says where
-	// ClientFailed means that a client broke its protocol, so that responses may be recorded for the wrong calls. The run
+	// ClientFailed means that a client broke its protocol, or could not connect for a reason of capsize's own. The run
 	// ends with Text as its error, and its history is never checked.
 	ClientFailed EventKind = "client-failed"
 	LogUnread    EventKind = "log-unread" // the node's log could not be searched for failures: Text says why

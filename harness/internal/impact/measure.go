@@ -24,16 +24,8 @@ type Run struct {
 	Lapses []Lapse
 }
 
-// Lapse is a request that stayed worse than before after a heal.
-type Lapse struct {
-	Request string        // "" for all of them
-	Until   time.Duration // the end of the time without faults
-	IsOwn   bool          // it fails without faults too, so the grid says nothing about it from then on
-}
 
-func (c *column) lapses(is func(Lapse) bool) bool {
-	return slices.ContainsFunc(c.run.Lapses, func(l Lapse) bool { return (l.Request == "" || l.Request == c.usual.Name) && is(l) })
-}
+
 
 // Measure returns the grid of a run, and the rows that were merged into it: one for each period with an effective fault, in order.
 func Measure(run Run) (grid Grid, unmerged []Row) {
@@ -105,7 +97,7 @@ func newColumn(run Run, name string, load operations, periods []period) *column 
 
 	// The time before the first fault is short, so the time after each recovery is added.
 	for _, p := range periods {
-		if c.lapses(func(l Lapse) bool { return l.Until <= p.quiet.to }) {
+		if slices.ContainsFunc(c.lapses(), func(l Lapse) bool { return l.Until <= p.quiet.to }) {
 			break
 		}
 		if r := c.responseRecovery(p, nil); r.State == Recovered {
@@ -130,14 +122,7 @@ func (c *column) cells() []Cell {
 		cell := c.during(p)
 		cell.Recovery = c.responseRecovery(p, p.ignored)
 		c.addWork(&cell, p)
-		switch {
-		case c.lapses(func(l Lapse) bool { return l.IsOwn && l.Until <= p.from }):
-			cell = Cell{Outcome: TooFew, From: p.from, To: p.to}
-		case c.lapses(func(l Lapse) bool { return l.IsOwn && l.Until == p.quiet.to }):
-			cell.Recovery = Recovery{}
-		case c.lapses(func(l Lapse) bool { return l.Until == p.quiet.to }):
-			cell.Recovery = Recovery{State: Stuck, Heal: p.to, After: p.quiet.length()}
-		}
+		c.addLapses(&cell, p)
 		cell.Noticed = cell.Noticed || cell.Recovery.State == Stuck
 
 		suspects = union(suspects, p.row.Services...)

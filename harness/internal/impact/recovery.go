@@ -123,3 +123,28 @@ func (c *column) workIn(w window) recovery.Work {
 	}
 	return recovery.WorkIn(pairs)
 }
+
+// Lapse is a request that stayed worse than before after a heal.
+type Lapse struct {
+	Request string        // "" for all of them
+	Until   time.Duration // the end of the time without faults
+	// Recovery replaces the one that the grid would measure, unless it is the zero value.
+	Recovery Recovery
+	IsOwn    bool // it fails without faults too, so the grid says nothing about it from then on
+}
+
+func (c *column) lapses() []Lapse {
+	return slices.DeleteFunc(slices.Clone(c.run.Lapses), func(l Lapse) bool { return l.Request != "" && l.Request != c.usual.Name })
+}
+
+// addLapses makes a cell agree with the verdict.
+func (c *column) addLapses(cell *Cell, p period) {
+	for _, l := range c.lapses() {
+		switch {
+		case l.IsOwn && l.Until <= p.from:
+			*cell = Cell{Outcome: TooFew, From: p.from, To: p.to}
+		case l.Until == p.quiet.to && (l.IsOwn || l.Recovery.State != ""):
+			cell.Recovery = l.Recovery
+		}
+	}
+}

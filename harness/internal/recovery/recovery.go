@@ -26,6 +26,14 @@ type Stream struct {
 	F    string `json:"f,omitempty"`
 }
 
+// String names the stream, as in "order on api".
+func (s Stream) String() string {
+	if s == (Stream{}) {
+		return "all calls"
+	}
+	return s.F + " on " + s.Node
+}
+
 func (s Stream) has(op *history.Pair) bool { return s == Stream{} || op.Node == s.Node && op.F == s.F }
 
 // Period is a time without a fault.

@@ -56,15 +56,3 @@ func describeLevel(level float64) string {
 	return fmt.Sprintf("was %.0f times as high as before", level)
 }
 
-// Subject names what a difference is about, as in "order on api".
-func Subject(d recovery.Difference) string {
-	switch {
-	case d.Aspect == recovery.NoWork:
-		return "the background work"
-	case d.Aspect == recovery.Traffic:
-		return "the traffic from " + d.Route.From + " to " + d.Route.To
-	case d.Stream == recovery.Stream{}:
-		return "all calls"
-	}
-	return d.Stream.F + " on " + d.Stream.Node
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -45,22 +46,6 @@ func (f *Facts) spread() Spread {
 	return Spread{Grid: (*record.FailureSpread)(&grid), Periods: periods}
 }
 
-// lapsesOfRequests returns the requests that never recovered from a fault. end is where the grid ends.
-func (f *Facts) lapsesOfRequests(end time.Duration) (lapses []impact.Lapse) {
-	for _, s := range f.UnderLoad().Setbacks {
-		for _, d := range s.Differences {
-			if s.Recovered == 0 && d.Aspect != recovery.NoWork && d.Aspect != recovery.Traffic {
-				lapses = append(lapses, impact.Lapse{Request: d.Stream.F, Until: min(s.To, end)})
-			}
-		}
-		for _, d := range s.Own {
-			if s.Recovered == 0 && d.Aspect == recovery.Failures && len(d.Deviant) == len(d.Samples) {
-				lapses = append(lapses, impact.Lapse{Request: d.Stream.F, Until: min(s.To, end), IsOwn: true})
-			}
-		}
-	}
-	return lapses
-}
 
 // withErrorsAsFailures returns a history in which a call has failed if its response reports an error with a status of success, as in
 // GraphQL. That does not apply to a call that has such responses without faults too.
@@ -82,4 +67,36 @@ func withErrorsAsFailures(h history.History, baseline recovery.Period) history.H
 		}
 	}
 	return h
+}
+
+// lapsesOfRequests returns the requests that were still worse than before at the end of a period. end is where the grid ends.
+func (f *Facts) lapsesOfRequests(end time.Duration) (lapses []impact.Lapse) {
+	for _, s := range f.UnderLoad().Setbacks {
+		if s.Observed.To < s.To { // the grid sees such a recovery itself
+			continue
+		}
+		for _, d := range s.Differences {
+			lapse := impact.Lapse{Request: d.Stream.F, Until: min(s.To, end)}
+			if d.Aspect == recovery.Failures || d.Aspect == recovery.Forms && responses.Form(d.Deviant[0].Form).ReportsError() {
+				lapse.Recovery = recoveryFrom(s)
+			}
+			if len(d.Samples) > 0 {
+				lapses = append(lapses, lapse)
+			}
+		}
+		for _, d := range s.Own {
+			if d.Aspect == recovery.Failures && len(d.Deviant) == len(d.Samples) {
+				lapses = append(lapses, impact.Lapse{Request: d.Stream.F, Until: min(s.To, end), IsOwn: true})
+			}
+		}
+	}
+	return lapses
+}
+
+func recoveryFrom(s Setback) impact.Recovery {
+	heal := availability.HealOf(*s.After, s.To)
+	if s.Recovered > 0 {
+		return impact.Recovery{State: impact.Recovered, Heal: heal, After: s.Recovered - heal}
+	}
+	return impact.Recovery{State: impact.Stuck, Heal: heal, After: s.To - heal}
 }

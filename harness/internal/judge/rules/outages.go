@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -29,9 +30,13 @@ func excuseLapses(p *Pass, reasonFor func(Claim) string) {
 var outageAfterForeignKill = &Rule{
 	ID:     "outage-after-foreign-kill",
 	Stage:  Excuse,
-	Doc:    "The system is not blamed for a failure to recover if something other than capsize killed one of its processes.",
+	Doc: "The system is not blamed for a failure to recover if something other than capsize killed one of its processes, or if capsize's " +
+		"own clients failed, as when they ran out of file descriptors.",
 	Remedy: noForeignKills.Remedy,
 	Apply: func(p *Pass) {
+		if len(p.EventsOf(record.ClientFailed)) > 0 {
+			excuseLapses(p, func(Claim) string { return "capsize's own clients failed" })
+		}
 		if foreignKills(p) != "" {
 			excuseLapses(p, func(Claim) string { return "a process was killed by something other than capsize" })
 		}

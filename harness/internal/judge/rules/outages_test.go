@@ -1,6 +1,8 @@
 package rules_test
 
 import (
+	"testing"
+
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
 )
@@ -105,3 +107,16 @@ var _ = register(
 		},
 	},
 )
+
+func TestAFailureOfCapsizesClientsIsNoOutage(t *testing.T) {
+	for hasFailed, want := range map[bool]int{false: 1, true: 0} {
+		r := datastore()
+		r.fail(writes, inRecoveryTest)
+		if hasFailed {
+			r.event(record.Event{Kind: record.ClientFailed, Node: "n1", At: recoveryStart, Text: "it has run out of file descriptors"})
+		}
+		if j := judgeRun(t.Context(), r); len(j.Findings) != want {
+			t.Errorf("the clients have failed: %t; %s", hasFailed, describe(j))
+		}
+	}
+}

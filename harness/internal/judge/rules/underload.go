@@ -77,12 +77,13 @@ var failureUnderLoad = &Rule{
 		for _, s := range u.Setbacks {
 			switch {
 			case len(s.Differences) == 0:
+			case reportsMember && s.From == u.Unready.From && !s.Differences[0].IsOutage(): // the member is the cause
 			case len(reported) > 0 && s.Differences[0].Aspect == recovery.Traffic: // it may follow from the earlier finding
 			case s.IsHarmless():
 				p.Note("the recovery was complete only %s: after %s, %s", s.HowLate(s.Recovered), prose.HowLong(s.Observed.Length()),
 					facts.Symptom(s.Differences[0], p.Info.OpTimeout))
 			default:
-				reportsMember = reportsMember && (s.From != u.Unready.From || !s.Differences[0].IsOutage())
+				reportsMember = reportsMember && s.From != u.Unready.From
 				report(lapseUnderLoad(p, s))
 			}
 		}
@@ -90,7 +91,7 @@ var failureUnderLoad = &Rule{
 			report(unreadyLapse(p))
 		}
 		if slices.Contains(reported, lateRecovery) {
-			p.Note("%s", p.Advise("if a recovery may take that long, allow for it with a longer %s", remedy.Set("failover")))
+			p.Note("if a recovery may take that long, %s", p.Advise("allow for it with a longer %s", remedy.Set("failover")))
 		}
 	},
 }
@@ -152,14 +153,17 @@ func nameOf(d recovery.Difference) (name, headline string) {
 // extentOf says in sentences what was affected, and how it had been.
 func extentOf(s facts.Setback) string {
 	d := s.Differences[0]
-	if d.Aspect == recovery.NoWork {
+	switch d.Aspect {
+	case recovery.NoWork:
 		return fmt.Sprintf("At the end of that time, reads saw none of %s.", prose.Counted(d.MissedWrites, "acknowledged write"))
+	case recovery.Traffic:
+		return "That traffic had been steady before the first fault."
 	}
 
 	var subjects []string
 	for _, other := range s.Differences {
-		if subject := facts.Subject(other); other.Aspect == d.Aspect && !slices.Contains(subjects, subject) {
-			subjects = append(subjects, subject)
+		if other.Aspect == d.Aspect {
+			subjects = append(subjects, other.Stream.String())
 		}
 	}
 	text := "The difference affected " + prose.Listed(subjects, 4) + "."
