@@ -3,8 +3,10 @@ package harness
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
@@ -38,7 +40,23 @@ func (r *run) newTrafficMeter(origin time.Time) *trafficMeter {
 		}
 	}
 	m.links = append(m.links, others...) // if both directions stop, a finding names the first
+	for i, link := range m.links {
+		for _, other := range m.links {
+			if link.From == other.From && areNamesakes(link.To, other.To) || link.To == other.To && areNamesakes(link.From, other.From) {
+				m.links[i].Alternatives = append(m.links[i].Alternatives, other.Route)
+			}
+		}
+	}
 	return m
+}
+
+// areNamesakes reports whether two services share a word of their names, as geo-east and geo-west do. Traffic alone cannot tell a failover
+// from the bypass of a cache.
+func areNamesakes(a, b string) bool {
+	words := func(name string) []string {
+		return strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) })
+	}
+	return a != b && slices.ContainsFunc(words(a), func(word string) bool { return slices.Contains(words(b), word) })
 }
 
 // watch reads the counters every second, until stop is called.

@@ -159,11 +159,11 @@ func (m *loadMonitor) awaitBaseline(ctx context.Context, rest time.Duration) err
 // a member does not come back. After any other lasting difference, the remaining faults can still be tested.
 func (m *loadMonitor) awaitRecovery(ctx context.Context, healed, rest time.Duration) error {
 	test := m.run.info.UnderLoad
-	longest := facts.WaitUnderLoad(test)
+	underLoad := facts.WaitUnderLoad(test)
 	began := m.now()
 	notReady := m.awaitMembers(ctx, max(healed+test.Timeout, began+pacing.LongOutage))
 	if isUnreadyMember(notReady) {
-		notReady = m.awaitMembers(ctx, m.now()+longest-test.Timeout)
+		notReady = m.awaitMembers(ctx, m.now()+underLoad-test.Timeout)
 	}
 	if notReady == nil {
 		Wait(ctx, rest)
@@ -175,12 +175,14 @@ func (m *loadMonitor) awaitRecovery(ctx context.Context, healed, rest time.Durat
 		state := norm.Assess(p)
 		hasOutage = state.HasOutage()
 		switch {
-		case state.IsUsual, p.To-began >= longest+test.Timeout:
-			return true
+		case hasOutage || isUnreadyMember(notReady):
+			return p.Length() >= underLoad
 		case len(state.Lasting) > 0:
-			return p.Length() >= longest
+			return p.Length() >= facts.LongestWait(test)
+		case len(state.Open) > 0:
+			return p.To-began >= underLoad+test.Timeout
 		}
-		return len(state.Open) == 0 && p.To-began >= test.Timeout // what remains is small, or comes and goes
+		return state.IsUsual || p.To-began >= test.Timeout // what remains is small, or comes and goes
 	})
 	switch {
 	case !hasEnded:

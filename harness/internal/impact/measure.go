@@ -24,9 +24,6 @@ type Run struct {
 	Lapses []Lapse
 }
 
-
-
-
 // Measure returns the grid of a run, and the rows that were merged into it: one for each period with an effective fault, in order.
 func Measure(run Run) (grid Grid, unmerged []Row) {
 	periods := run.periods()

@@ -58,6 +58,7 @@ func (u usualForms) changeOf(form responses.Form) formChange {
 	for trait := range traits {
 		switch {
 		case !u.isRare(u.present[trait]):
+		case trait.IsField() && traits[responses.Trait{Request: trait.Request, Word: responses.MatchedWord}]:
 		case trait.IsField():
 			change = max(change, moreFields)
 		default:

@@ -186,7 +186,7 @@ func (n Norm) compareWork(a *Assessment, p Period) {
 
 func (n Norm) compareTraffic(a *Assessment, p Period, link Link) {
 	f := n.flowOf(link)
-	if n.Baseline().on(link.Route).Lowest == 0 || f.looksUsual(p) {
+	if n.Baseline().on(link.Route).Lowest == 0 || f.looksUsual(p, n.Baseline()) {
 		return
 	}
 	a.IsUsual = false

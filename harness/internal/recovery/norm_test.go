@@ -115,6 +115,20 @@ func TestForms(t *testing.T) {
 	}
 }
 
+func TestFurtherFieldsDoNotMatterInAResponseThatThePlanMatches(t *testing.T) {
+	for form, isUsual := range map[string]bool{"200 object .healthy .last_error .version matched": true, "200 object .healthy matched": false} {
+		a := assessEnd(load(time.Minute, func(op *history.Pair) {
+			op.Form = "200 object .healthy .version matched"
+			if op.Call > healed {
+				op.Form = form
+			}
+		}))
+		if a.IsUsual != isUsual {
+			t.Errorf("%s: usual: %t", form, a.IsUsual)
+		}
+	}
+}
+
 func TestALatencyThatGrowsWithTheDataIsUsual(t *testing.T) {
 	all := load(3*time.Minute, func(op *history.Pair) { op.Return += op.Call / 200 })
 	norm := normOf(all)
@@ -145,6 +159,24 @@ func TestTraffic(t *testing.T) {
 		all.Links = []Link{{Route: Route{"api", "cache"}, CarriesRequests: !c.isResponses, Bytes: bytes}}
 		if a := assessEnd(all); len(a.Lasting) > 0 != c.wantsDifference || a.IsUsual == c.wantsDifference {
 			t.Errorf("%s: %+v", name, a)
+		}
+	}
+}
+
+func TestTrafficMayMoveToAnAlternative(t *testing.T) {
+	east, west := Route{"api", "geo-east"}, Route{"api", "geo-west"}
+	for takenOver, isUsual := range map[int64]bool{1000: true, 100: false} {
+		all := load(140*time.Second, func(*history.Pair) {})
+		levels := func(before, after int64) []int64 {
+			return append(slices.Repeat([]int64{before}, 10), slices.Repeat([]int64{after}, 130)...)
+		}
+		all.Links = []Link{
+			{Route: east, Alternatives: []Route{west}, Bytes: levels(1000, 0)},
+			{Route: west, Alternatives: []Route{east}, Bytes: levels(0, takenOver)},
+		}
+		all.Links = all.Between(0, 5*time.Second).SteadyLinks()
+		if a := assessEnd(all); a.IsUsual != isUsual {
+			t.Errorf("%d bytes to the alternative: %+v", takenOver, a)
 		}
 	}
 }

@@ -22,6 +22,8 @@ type Link struct {
 	Route
 	// CarriesRequests is true if the sender is known to be the user. Responses may grow with the data, so only this traffic must not rise.
 	CarriesRequests bool `json:"carries_requests,omitempty"`
+	// Alternatives are the routes that can take its traffic over, because they lead to or from another instance of the same service.
+	Alternatives []Route `json:"alternatives,omitempty"`
 	// Bytes has what was delivered in each second of the load. It ends early if the counters could not be read.
 	Bytes []int64 `json:"bytes"`
 }
@@ -86,11 +88,12 @@ func (p Period) linkProfiles() (profiles []LinkProfile) {
 	return profiles
 }
 
-// SteadyLinks returns the links that had traffic in every second of the period. The others, such as those of a periodic job, have no
-// usual level.
+// SteadyLinks returns the links that had traffic in every second of the period, and their alternatives. The others, such as those of a
+// periodic job, have no usual level.
 func (p Period) SteadyLinks() []Link {
 	profile := Profile{Links: p.linkProfiles()}
-	return slices.DeleteFunc(slices.Clone(p.Links), func(l Link) bool { return profile.on(l.Route).Lowest == 0 })
+	isSteady := func(route Route) bool { return profile.on(route).Lowest > 0 }
+	return slices.DeleteFunc(slices.Clone(p.Links), func(l Link) bool { return !isSteady(l.Route) && !slices.ContainsFunc(l.Alternatives, isSteady) })
 }
 
 // on returns the zero value for a link without a profile.
@@ -118,12 +121,17 @@ func (n Norm) flowOf(link Link) flow {
 
 func (f flow) deviates(some levels) bool {
 	level := some.perRequest()
-	hasRisen := f.link.CarriesRequests && level > f.highest*TrafficFactor
+	hasRisen := f.link.CarriesRequests && len(f.link.Alternatives) == 0 && level > f.highest*TrafficFactor
 	return len(some) > 0 && (level < f.lowest/TrafficFactor || hasRisen)
 }
 
-func (f flow) looksUsual(p Period) bool {
-	return !f.deviates(p.Last(max(p.Tail().Length()/lastingParts, pacing.MinRest)).levelsOf(f.link))
+// looksUsual is also true if an alternative has taken the traffic over, as after a failover.
+func (f flow) looksUsual(p Period, baseline Profile) bool {
+	latest := p.Last(max(p.Tail().Length()/lastingParts, pacing.MinRest))
+	hasTakenOver := func(other Link) bool {
+		return slices.Contains(f.link.Alternatives, other.Route) && latest.levelsOf(other).perRequest() > baseline.on(other.Route).Highest+f.lowest/2
+	}
+	return !f.deviates(latest.levelsOf(f.link)) || slices.ContainsFunc(p.Links, hasTakenOver)
 }
 
 func (f flow) lasts(p Period) bool {

@@ -15,6 +15,8 @@ type Form string
 const (
 	ObjectWord = "object" // the body is a JSON object
 	ErrorWord  = "error"  // the body reports an error, although the status claims success
+	// MatchedWord means that the plan says what a good response is, so that further fields do not matter.
+	MatchedWord = "matched"
 )
 
 const (
@@ -82,7 +84,7 @@ func (f Form) Describe() string {
 			}
 			if name, isField := strings.CutPrefix(word, fieldPrefix); isField {
 				fields = append(fields, name)
-			} else if word != ErrorWord {
+			} else if word != ErrorWord && word != MatchedWord {
 				others = append(others, word)
 			}
 		}

@@ -38,6 +38,7 @@ var verdictCases = []verdictCase{
 	{plan: "votes", exit: exitcode.Violation, says: []string{"every accepted vote is counted", "first failed after"}, hasFix: true},
 	{plan: "early", exit: exitcode.Violation, says: []string{"the traffic from worker to db had stopped", "until of order never had to wait"}},
 	{plan: "early", variables: "FIXED=1", exit: exitcode.Unknown, says: []string{"never had to wait, not even while worker was down"}},
+	{plan: "bypass", variables: "COOLDOWN=300", exit: exitcode.Valid, says: []string{"the recovery was complete only 4 min"}},
 	{plan: "breaker", exit: exitcode.Valid, says: []string{"under 8 faults"}},
 	{plan: "sweeper", exit: exitcode.Valid, says: []string{"recovered late"}},
 	{plan: "bucket", exit: exitcode.Valid, says: []string{"changes even without faults", "under 8 faults"}},

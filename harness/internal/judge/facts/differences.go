@@ -55,4 +55,3 @@ func describeLevel(level float64) string {
 	}
 	return fmt.Sprintf("was %.0f times as high as before", level)
 }
-

@@ -106,13 +106,13 @@ func normAfter(norm recovery.Norm, period recovery.Period, state recovery.Assess
 	switch {
 	case state.IsUsual:
 		return norm.DriftingTo(period)
-	case len(state.Lasting) > 0 && !state.HasOutage() && period.Length() >= WaitUnderLoad(rec.Info.UnderLoad):
+	case len(state.Lasting) > 0 && !state.HasOutage() && period.Length() >= LongestWait(rec.Info.UnderLoad):
 		return norm.With(recovery.ProfileOf(period.Tail(), Streams(&rec.Info)))
 	}
 	return norm
 }
 
-// WaitUnderLoad returns how long the full load continues while a difference lasts. That is twice the time allowed for a recovery, and a little
+// WaitUnderLoad returns how long the full load continues while an outage lasts. That is twice the time allowed for a recovery, and a little
 // more, so that a timer of that length does not expire just when the load is relieved.
 func WaitUnderLoad(t record.RecoveryUnderLoad) time.Duration { return 2*t.Timeout + t.Timeout/6 }
 
@@ -120,4 +120,9 @@ func WaitUnderLoad(t record.RecoveryUnderLoad) time.Duration { return 2*t.Timeou
 // each second.
 func ReliefTimeout(t record.RecoveryUnderLoad, underLoad time.Duration) time.Duration {
 	return 2 * min(underLoad, WaitUnderLoad(t)).Truncate(t.Timeout)
+}
+
+// LongestWait returns how long any difference gets to disappear. It outlasts a timer of five minutes.
+func LongestWait(t record.RecoveryUnderLoad) time.Duration {
+	return WaitUnderLoad(t) + ReliefTimeout(t, WaitUnderLoad(t))
 }

@@ -46,7 +46,6 @@ func (f *Facts) spread() Spread {
 	return Spread{Grid: (*record.FailureSpread)(&grid), Periods: periods}
 }
 
-
 // withErrorsAsFailures returns a history in which a call has failed if its response reports an error with a status of success, as in
 // GraphQL. That does not apply to a call that has such responses without faults too.
 func withErrorsAsFailures(h history.History, baseline recovery.Period) history.History {

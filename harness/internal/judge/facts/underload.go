@@ -92,7 +92,7 @@ func (u *UnderLoad) add(s Setback, state recovery.Assessment, rec Record) {
 	switch {
 	case len(state.Lasting) > 0:
 		s.Differences = state.Lasting
-		if s.Length() < WaitUnderLoad(test) { // an application that serves its requests gets the whole time
+		if s.Length() < LongestWait(test) { // an application that serves its requests gets the whole time
 			s.Differences = slices.DeleteFunc(s.Differences, func(d recovery.Difference) bool { return d.Aspect > recovery.NoWork })
 		}
 		if s.To == test.Relieved && test.Resumed > 0 && state.HasOutage() {

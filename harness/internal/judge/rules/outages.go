@@ -28,8 +28,8 @@ func excuseLapses(p *Pass, reasonFor func(Claim) string) {
 }
 
 var outageAfterForeignKill = &Rule{
-	ID:     "outage-after-foreign-kill",
-	Stage:  Excuse,
+	ID:    "outage-after-foreign-kill",
+	Stage: Excuse,
 	Doc: "The system is not blamed for a failure to recover if something other than capsize killed one of its processes, or if capsize's " +
 		"own clients failed, as when they ran out of file descriptors.",
 	Remedy: noForeignKills.Remedy,

@@ -53,12 +53,13 @@ var failureUnderLoad = &Rule{
 	Only:  applications,
 	Doc: fmt.Sprintf("After each fault, an application must be as it was before the first one, while the load continues. Each member must be "+
 		"ready, and writes must become visible. No call may fail more often, get responses of another form, or take over %d times its "+
-		"usual 90th percentile plus %s. Steady traffic between a service and a dependency must not change by a factor of %d. A "+
-		"difference counts if it affects %s more of the requests (Fisher's exact test, p < %g), lasts throughout the second half of the "+
-		"wait or its last %s, and does not occur in the control. If it ends late, it is a violation only if requests failed. Without a "+
-		"control, the evidence is too weak for rejections such as 409 and 429, for added fields and for traffic, which can all change "+
-		"with the application's data. It is also too weak if the requests never worked before, or if the application does not sustain "+
-		"the load without a fault either.",
+		"usual 90th percentile plus %s. The bytes per request between a service and a dependency must not fall or rise by a factor of "+
+		"%d, if they flowed in every second of the baseline. They may move to a service that shares a word of its name. A difference "+
+		"in the requests must affect a further %s of them, and be significant (Fisher's exact test, p < %g). Any difference must last "+
+		"throughout the second half of the wait or its last %s, and must not occur in the control. If it ends late, it is a violation "+
+		"only if requests failed. Without a control, the evidence is too weak for rejections such as 409 and 429, for added fields and "+
+		"for traffic, which can all change with the application's data. It is also too weak if the requests never worked before, or if "+
+		"the application does not sustain the load without a fault either.",
 		recovery.SlowFactor, prose.HowLong(recovery.SlowMargin), recovery.TrafficFactor, prose.Percent(recovery.LargeShare),
 		recovery.Significance, prose.HowLong(recovery.LastingTime)),
 	Remedy:    remedy.Textf("read the services' logs from that heal on, and look for connections that are never made again"),
@@ -120,6 +121,9 @@ func lapseUnderLoad(p *Pass, s facts.Setback) (record.Finding, Lapse) {
 		f.Explanation += " The time allowed is " + prose.HowLong(p.Info.UnderLoad.Timeout) + "."
 	}
 	f.Summary = fmt.Sprintf("%s: %s, %s", headline, when, facts.Symptom(d, p.Info.OpTimeout))
+	if d.Aspect == recovery.Forms && d.MayBeByDesign {
+		f.Explanation += " If the new fields are harmless, say with -> what a good response is."
+	}
 	if p.HasControl() {
 		f.Explanation += " The same load without faults had no such effect."
 	}

@@ -21,8 +21,12 @@ func (o *operation) reportResponses(ctx context.Context, call template.Call, err
 
 	summary := responses.Summary{MatchedAtOnce: call.Waits() && !o.hasWaited}
 	if call.IsNamed() { // the results of a datatype vary with its data, and have their own checker
-		for _, r := range o.previous {
-			summary.Form = summary.Form.Then(r.FormWords())
+		for i, t := range call.Requests() {
+			words := o.previous[i].FormWords()
+			if t.HasPick() {
+				words = append(words, responses.MatchedWord)
+			}
+			summary.Form = summary.Form.Then(words)
 		}
 	}
 	responses.Report(ctx, summary)
