@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
 )
@@ -15,7 +14,6 @@ import (
 // discarded nothing only if that holds for all of the nodes' state.
 func WithObservedDurability(rec Record) Record {
 	if slices.ContainsFunc(rec.Events, func(e record.Event) bool { return e.Kind == record.WritesSynced }) {
-		needsUnsynced := func(e consistency.Exclusion) bool { return e.Fault == "unplug" || e.Fault == "kill" }
 		rec.Info.Exclusions = slices.DeleteFunc(slices.Clone(rec.Info.Exclusions), needsUnsynced)
 	}
 

@@ -147,6 +147,9 @@ func (l Loss) mayUndo(op *history.Pair) bool {
 	return op.Call <= l.Strike.Start && recent && (l.outlived == nil || !l.outlived(op))
 }
 
+// needsUnsynced reports whether an exclusion is about writes that were acknowledged before they were synced.
+func needsUnsynced(e consistency.Exclusion) bool { return e.Fault == "unplug" || e.Fault == "kill" }
+
 // CoversFault is Covers for a fault that has been injected, so that its effects are known.
 func CoversFault(e consistency.Exclusion, fault string, effects history.Effects) bool {
 	switch e.Fault {

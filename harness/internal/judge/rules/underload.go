@@ -170,7 +170,11 @@ func extentOf(s facts.Setback) string {
 			subjects = append(subjects, other.Stream.String())
 		}
 	}
-	text := "The difference affected " + prose.Listed(subjects, 4) + "."
+	const maxSubjects = 4
+	if len(subjects) > maxSubjects {
+		subjects = append(subjects[:maxSubjects-1], prose.Number(len(subjects)-maxSubjects+1)+" more")
+	}
+	text := "The difference affected " + prose.And(subjects) + "."
 	if d.Aspect == recovery.Failures && d.Usual.Sent > 0 {
 		text += fmt.Sprintf(" Before the first fault, %s of %s had succeeded.", prose.Number(d.Usual.Served), prose.Counted(d.Usual.Sent, "such request"))
 	}
