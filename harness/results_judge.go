@@ -60,7 +60,7 @@ func (res *Results) setMeasurements(j judge.Judgement) {
 	res.Latency = f.Counts().Latency
 	res.NeverInjected = f.Idle().NeverInjected
 	res.Spread = f.Spread().Grid
-	if f.HasOnlyBaseline() {
+	if !f.HasControl() {
 		res.ControlLength = f.ControlLength()
 	}
 	res.Regions = facts.RegionResults(f.Record)

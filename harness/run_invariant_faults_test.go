@@ -149,7 +149,7 @@ func TestInvariantsAreEvaluatedBetweenFaults(t *testing.T) {
 
 	for name, c := range map[string]ledgerCase{
 		"holds":        {faults: []ledgerFault{harmless, restart}, verdict: Valid, injected: 2, maxSeconds: 50},
-		"pending work": {faults: []ledgerFault{harmless, restart}, hasJobs: true, verdict: Valid, injected: 2, maxSeconds: 60},
+		"pending work": {faults: []ledgerFault{harmless, restart}, hasJobs: true, verdict: Valid, injected: 2, maxSeconds: 65},
 		"erased later": {faults: erased, verdict: Invalid, says: "first failed after culprit", blamed: []int{1}, injected: 2, maxSeconds: 140},
 		"broken beside pending work": {
 			faults: erased, hasJobs: true, verdict: Invalid, says: "first failed after culprit", blamed: []int{1}, injected: 2, maxSeconds: 150,

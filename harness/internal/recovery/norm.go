@@ -153,7 +153,7 @@ func (n Norm) seriesOf(p Period, s Stream, aspect Aspect) (all []series) {
 			all = append(all, series{p, samples, forms.deviates, forms.exceptions(usual.Forms)})
 		case aspect == Latency && usual.Served > 0:
 			usual.SlowAbove = max(usual.SlowAbove, slowAbove(n.drift.Of(s).Median)) // the end of a backlog does not move a median
-			all = append(all, series{p, samples, usual.isSlow, share{usual.Slow, usual.Served}})
+			all = append(all, series{p, samples, usual.IsSlow, share{usual.Slow, usual.Served}})
 		}
 	}
 	return all

@@ -68,7 +68,7 @@ func streamProfileOf(s Stream, samples Samples) StreamProfile {
 
 	profile.Median = served.Quantile(0.5)
 	profile.SlowAbove = slowAbove(served.Quantile(0.9))
-	profile.Slow = shareOf(served, profile.isSlow).count
+	profile.Slow = shareOf(served, profile.IsSlow).count
 	for _, op := range served {
 		if op.Form != "" {
 			profile.Forms[responses.Form(op.Form)]++
@@ -87,7 +87,8 @@ func (s Samples) Quantile(q float64) time.Duration {
 	return latencies[int(q*float64(len(s)-1))]
 }
 
-func (p StreamProfile) isSlow(op *history.Pair) bool { return op.Return-op.Call > p.SlowAbove }
+// IsSlow reports whether an operation took much longer than those of the profile.
+func (p StreamProfile) IsSlow(op *history.Pair) bool { return op.Return-op.Call > p.SlowAbove }
 
 // Of returns the profile of a stream. That of all requests has only their counts.
 func (p Profile) Of(s Stream) StreamProfile {

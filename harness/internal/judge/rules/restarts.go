@@ -47,7 +47,7 @@ func describeRestarts(p *Pass, r facts.Restarts) {
 		p.Note("no fault is the cause: at %s, %s crashed in the same way although no dependency had failed since its start",
 			prose.At(r.Unprovoked.At), r.Unprovoked.Node)
 	case r.Unprovoked != nil:
-	case !r.DuringOutage && p.HasOnlyBaseline():
+	case !r.DuringOutage && !p.HasControl():
 		p.Doubt("%s with an error, but only after the outage of %s had ended; %s", exited, prose.And(r.Faults), runControl)
 	default:
 		p.Note("%s after %s, and its restart policy started it again; %s", exited, prose.And(r.Faults), p.Advise("%s", p.rule.Remedy))

@@ -8,7 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/latency"
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/cause"
@@ -249,8 +248,9 @@ func wasLoadTheCause(p *Pass, s facts.Setback) bool {
 		return p.Info.Control.UnderFullLoad == record.ControlNotRecovered
 	}
 	withoutLoad := s.Recovered - s.To
-	hung := func(op *history.Pair) bool { return !op.Pending && latency.TimedOut(op, p.Info.OpTimeout) }
-	return withoutLoad <= s.Length() && (withoutLoad <= pacing.LongOutage || s.Differences[0].Deviant.AreMostly(hung))
+	d := s.Differences[0]
+	wasQueued := func(op *history.Pair) bool { return !op.Pending && d.Usual.IsSlow(op) } // an open circuit fails at once
+	return withoutLoad <= s.Length() && (withoutLoad <= pacing.LongOutage || d.Deviant.AreMostly(wasQueued))
 }
 
 // unreadyLapse describes a member that was not ready in time, although the requests did not depend on it.
