@@ -68,7 +68,7 @@ type Op struct {
 	Pending         bool          // on a fail or an info: the system kept responding, but did not finish the work in time
 	Rejected        bool          // on a fail or an info: an application refused the call with a status that blames the request
 	MatchedAtOnce   bool          // on an ok: the call waits for an application's background work, and did not have to wait
-	Form            string        // on an ok: the shape of an application's responses, such as their statuses and top-level fields
+	Form            string        // on an ok: the shape of an application's responses, such as their statuses and JSON fields
 }
 
 // Answered reports whether the system served the call, even if it said no.

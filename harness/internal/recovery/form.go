@@ -15,8 +15,8 @@ const rareTrait = 0.1
 type formChange uint8
 
 const (
-	sameForm   formChange = iota
-	moreFields            // it has only gained fields, as a response can while its data grows
+	sameForm    formChange = iota
+	minorChange            // it has gained fields or lost nested ones, as a response can when its data changes
 	otherForm
 )
 
@@ -50,19 +50,24 @@ func (u usualForms) changeOf(form responses.Form) formChange {
 	}
 
 	traits := maps.Collect(form.Traits())
+	changeBy := func(trait responses.Trait, isMinor bool) formChange {
+		switch {
+		case !isMinor:
+			return otherForm
+		case traits[responses.Trait{Request: trait.Request, Word: responses.MatchedWord}]:
+			return sameForm
+		}
+		return minorChange
+	}
+
 	for trait, count := range u.filled {
-		if u.isRare(u.total-count) && !traits[trait] {
-			change = otherForm
+		if isLost := u.isRare(u.total-count) && !traits[trait]; isLost {
+			change = max(change, changeBy(trait, trait.IsNested()))
 		}
 	}
 	for trait := range traits {
-		switch {
-		case !u.isRare(u.present[trait]):
-		case trait.IsField() && traits[responses.Trait{Request: trait.Request, Word: responses.MatchedWord}]:
-		case trait.IsField():
-			change = max(change, moreFields)
-		default:
-			change = otherForm
+		if isNew := u.isRare(u.present[trait]); isNew && !trait.IsNested() {
+			change = max(change, changeBy(trait, trait.IsField()))
 		}
 	}
 	u.changes[form] = change

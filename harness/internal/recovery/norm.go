@@ -59,6 +59,8 @@ type Assessment struct {
 	Lasting []Difference
 	// Open has the failures that have not lasted so long, and the streams of which nothing is known.
 	Open []Difference
+	// Slight has the failures that show throughout the tail, but are too few to count.
+	Slight []Difference
 }
 
 // HasOutage reports whether one of the lasting differences is an outage.
@@ -133,6 +135,8 @@ func (n Norm) compare(a *Assessment, p Period, s Stream, aspect Aspect) {
 		a.Lasting = append(a.Lasting, n.differenceOf(all[0], s, aspect))
 	case aspect == Failures && isEach(series.isOpen):
 		a.Open = append(a.Open, n.differenceOf(all[0], s, aspect))
+	case aspect == Failures && isEach(series.persists):
+		a.Slight = append(a.Slight, n.differenceOf(all[0], s, aspect))
 	}
 }
 
@@ -167,7 +171,7 @@ func (n Norm) differenceOf(requests series, s Stream, aspect Aspect) Difference 
 		d.MayBeByDesign = d.Deviant.AreMostly(IsRejected)
 	case Forms:
 		forms := usualFormsOf(d.Usual.Forms)
-		d.MayBeByDesign = d.Deviant.AreMostly(func(op *history.Pair) bool { return forms.changeOf(responses.Form(op.Form)) == moreFields })
+		d.MayBeByDesign = d.Deviant.AreMostly(func(op *history.Pair) bool { return forms.changeOf(responses.Form(op.Form)) == minorChange })
 	}
 	return d
 }
@@ -203,8 +207,7 @@ func (n Norm) End(p Period, d Difference) time.Duration {
 	case NoWork:
 		return p.workResumed()
 	case Traffic:
-		at := slices.IndexFunc(p.Links, func(l Link) bool { return l.Route == d.Route })
-		return n.flowOf(p.Links[at]).endOfDeviation(p)
+		return n.flowOn(d.Route, p).endOfDeviation(p)
 	}
 	frequency := share{len(d.Deviant), len(d.Samples)}.fraction()
 	return n.seriesOf(p, d.Stream, d.Aspect)[0].endOfDeviation(frequency)

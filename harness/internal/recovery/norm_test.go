@@ -21,7 +21,7 @@ var browse = Stream{Node: "api", F: "browse"}
 func load(until time.Duration, change func(*history.Pair)) Period {
 	var ops []history.Pair
 	for at := time.Duration(0); at < until; at += interval {
-		op := history.Pair{Node: browse.Node, F: browse.F, Outcome: history.OK, Call: at, Return: at + 10*time.Millisecond, Form: "200 object .items .next?"}
+		op := history.Pair{Node: browse.Node, F: browse.F, Outcome: history.OK, Call: at, Return: at + 10*time.Millisecond, Form: "200 object .items .items.top .next?"}
 		change(&op)
 		ops = append(ops, op)
 	}
@@ -90,15 +90,31 @@ func TestRandomErrorsAfterAFaultRarelyPassByLuck(t *testing.T) {
 	}
 }
 
+func TestRareErrorsAreASlightDifferenceOnlyWhileTheyPersist(t *testing.T) {
+	for until, persists := range map[time.Duration]bool{time.Hour: true, 50 * time.Second: false} {
+		a := assessEnd(load(70*time.Second, func(op *history.Pair) {
+			if op.Call > healed && op.Call < until && op.Call/interval%32 == 0 {
+				op.Outcome = history.Fail
+			}
+		}))
+		if len(a.Lasting) > 0 || len(a.Slight) > 0 != persists {
+			t.Errorf("errors until %s: %d lasting and %d slight differences", until, len(a.Lasting), len(a.Slight))
+		}
+	}
+}
+
 func TestForms(t *testing.T) {
 	for form, want := range map[string]formChange{
-		"200 object .items .next":                sameForm,
-		"200 object .items":                      sameForm,
-		"200 object .items .next? .stale":        moreFields,
-		"200 object .items? .next?":              otherForm,
-		"200 object .items .next? .errors error": otherForm,
-		"202 object .items .next?":               otherForm,
-		"200 /maintenance markup":                otherForm,
+		"200 object .items .items.top .next":                sameForm,
+		"200 object .items .items.top":                      sameForm,
+		"200 object .items .items.top .next? .stale":        minorChange,
+		"200 object .items? .next?":                         otherForm,
+		"200 object .items .items.top .next? .errors error": otherForm,
+		"202 object .items .items.top .next?":               otherForm,
+		"200 object .items .items.new .items.top":           sameForm,
+		"200 object .items .items.top? .next?":              minorChange,
+		"200 object .items .next?":                          minorChange,
+		"200 /maintenance markup":                           otherForm,
 	} {
 		a := assessEnd(load(time.Minute, func(op *history.Pair) {
 			if op.Call > healed {
@@ -107,7 +123,7 @@ func TestForms(t *testing.T) {
 		}))
 		got := sameForm
 		if len(a.Lasting) > 0 {
-			got = map[bool]formChange{true: moreFields, false: otherForm}[a.Lasting[0].MayBeByDesign]
+			got = map[bool]formChange{true: minorChange, false: otherForm}[a.Lasting[0].MayBeByDesign]
 		}
 		if got != want || a.IsUsual != (want == sameForm) {
 			t.Errorf("%s: got change %d, want %d", form, got, want)

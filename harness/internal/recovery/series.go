@@ -50,12 +50,14 @@ func (s series) endsAsUsual(samples Samples) bool {
 
 // lasts reports whether the requests clearly deviate throughout the tail of the period.
 func (s series) lasts() bool {
+	return shareOf(s.since(s.period.Tail().From), s.deviates).isClearlyAbove(s.usual) && s.persists()
+}
+
+// persists reports whether the requests deviate more than usual in each part of the tail, by however little.
+func (s series) persists() bool {
 	window := s.period.Tail()
 	tail := s.since(window.From)
-	if !shareOf(tail, s.deviates).isClearlyAbove(s.usual) {
-		return false
-	}
-	if tail[0].Call > window.From+window.Length()/2 { // the load has only just resumed
+	if len(tail) == 0 || tail[0].Call > window.From+window.Length()/2 { // the load has only just resumed
 		return false
 	}
 

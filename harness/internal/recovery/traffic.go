@@ -153,3 +153,17 @@ func (f flow) endOfDeviation(p Period) time.Duration {
 	}
 	return p.From
 }
+
+// ComesBack reports whether the traffic of a route had fallen at the end of a period, and is at its usual level at the end of a later one.
+func (n Norm) ComesBack(route Route, earlier, later Period) bool {
+	f := n.flowOn(route, earlier)
+	before := earlier.Last(pacing.MinRest).levelsOf(f.link)
+	after := later.Last(pacing.MinRest).levelsOf(f.link)
+	return f.deviates(before) && before.perRequest() < f.lowest && len(after) > 0 && !f.deviates(after)
+}
+
+// flowOn returns the flow of one of the links of a period.
+func (n Norm) flowOn(route Route, p Period) flow {
+	at := slices.IndexFunc(p.Links, func(l Link) bool { return l.Route == route })
+	return n.flowOf(p.Links[at])
+}

@@ -2,6 +2,7 @@ package replays
 
 import (
 	"encoding/json"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -45,41 +46,68 @@ func (u user) messages(run store.Folder) []messages.Message {
 	return all
 }
 
-// searchFor returns the first run whose main finding has a name. A bug can have several symptoms, and why explains only the main one.
-func (u user) searchFor(finding, arguments string) store.Folder {
-	u.Helper()
-	const attempts = 10
-	var res harness.Results
-	for range attempts {
-		run := u.searchFrom(res.Seed+1, arguments)
-		res = harness.Results{}
-		if err := json.Unmarshal([]byte(capsizetest.ReadFile(u.T, run.Path(store.ResultsFile))), &res); err != nil {
-			u.Fatal(err)
-		}
-		if res.Findings[0].Name == finding {
-			return run
+// searchFor yields the runs whose main finding has a name. A bug can have several symptoms, and why explains only the main one.
+func (u user) searchFor(finding, arguments string) iter.Seq[store.Folder] {
+	const maxViolations = 10
+	return func(yield func(store.Folder) bool) {
+		var res harness.Results
+		for range maxViolations {
+			run := u.searchFrom(res.Seed+1, arguments)
+			res = harness.Results{}
+			if err := json.Unmarshal([]byte(capsizetest.ReadFile(u.T, run.Path(store.ResultsFile))), &res); err != nil {
+				u.Fatal(err)
+			}
+			if res.Findings[0].Name == finding && !yield(run) {
+				return
+			}
 		}
 	}
-	u.Fatalf("none of %d violations was headed by %q", attempts, finding)
-	return store.Folder{}
+}
+
+// neededMessage returns the first message of a kind that the node of a violation needed.
+func neededMessage(e *why.Explanation, kind string) (why.Message, bool) {
+	at := slices.IndexFunc(e.Messages.Found, func(m why.Message) bool {
+		return m.Need == why.Needed && m.Kind == kind && m.To == e.Violation.Node
+	})
+	if at < 0 {
+		return why.Message{}, false
+	}
+	return e.Messages.Found[at], true
+}
+
+// explainTwoLeaders returns the first run in which a heartbeat decided that there were two leaders, and the output of why. In other runs,
+// a refusal races with the late vote, and ends the election if it comes first. The decisive moment is then after every heartbeat.
+func (u user) explainTwoLeaders() (store.Folder, string) {
+	u.Helper()
+	for run := range u.searchFor("two leaders", "../../../../results/gallery/raft-as-published/repro.yaml") {
+		output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
+		e := u.explanation(run)
+		isDecisiveHeartbeat := func(m messages.Message) bool {
+			return m.Kind == "heartbeat" && m.To == e.Violation.Node && m.DeliveredBetween(e.Messages.Since, e.Violation.At)
+		}
+		if slices.ContainsFunc(u.messages(run), isDecisiveHeartbeat) {
+			return run, output
+		}
+		if _, isNeeded := neededMessage(e, "vote granted"); !isNeeded {
+			u.Fatalf("the late vote was not found:\n%s", output)
+		}
+	}
+	u.Fatal("no heartbeat was decisive for two leaders")
+	return store.Folder{}, ""
 }
 
 // The cause is described in docs/evidence/hashicorp-raft.md.
 func TestWhyFindsTheHeartbeatThatOvertakesAVote(t *testing.T) {
 	testtier.Checkout(t, "../../../..")
 	u := newUser(t)
-	run := u.searchFor("two leaders", "../../../../results/gallery/raft-as-published/repro.yaml")
-	output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
+	run, output := u.explainTwoLeaders()
 
 	e := u.explanation(run)
-	heartbeat := slices.IndexFunc(e.Messages.Found, func(m why.Message) bool {
-		return m.Need == why.Needed && m.Kind == "heartbeat" && m.To == e.Violation.Node
-	})
-	if heartbeat < 0 || e.NeedsNoFault() {
+	first, isNeeded := neededMessage(e, "heartbeat")
+	if !isNeeded || e.NeedsNoFault() {
 		t.Fatalf("the cause was not found:\n%s", output)
 	}
 
-	first := e.Messages.Found[heartbeat]
 	isOvertaken := func(m messages.Message) bool {
 		return m.Kind == "vote granted" && m.To == first.To && m.Term < first.Term && m.DeliveredBetween(*first.Delivered, e.Violation.At)
 	}

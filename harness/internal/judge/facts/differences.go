@@ -26,7 +26,8 @@ func Symptom(d recovery.Difference, timeout time.Duration) string {
 	last := d.Deviant[len(d.Deviant)-1]
 	switch {
 	case d.Aspect == recovery.Forms:
-		return fmt.Sprintf("%s got %s instead of %s", requests, responses.Form(last.Form).Describe(), d.Usual.CommonForm().Describe())
+		changed, usual := responses.Contrast(responses.Form(last.Form), d.Usual.CommonForm())
+		return fmt.Sprintf("%s got %s instead of %s", requests, changed, usual)
 	case last.Pending:
 		return requests + " did not finish within " + prose.HowLong(timeout)
 	}

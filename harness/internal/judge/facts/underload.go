@@ -21,6 +21,8 @@ type UnderLoad struct {
 	Setbacks []Setback
 	// Undecided has the periods that were long enough, and at whose end some requests neither worked nor had failed for long.
 	Undecided []Setback
+	// Slight has the periods that were long enough, and at whose end a few more requests failed than before.
+	Slight []Setback
 	// Unready is the period in which a member was not ready in time. Its After is nil if there is none.
 	Unready QuietPeriod
 	// EndedBroken is true if the application did not work at the end of the load.
@@ -89,6 +91,12 @@ func driftIn(load recovery.Period, rec Record) []recovery.Difference {
 // add records a period if the application was not as usual in time. state is that of its end.
 func (u *UnderLoad) add(s Setback, state recovery.Assessment, rec Record) {
 	test := rec.Info.UnderLoad
+	if len(state.Slight) > 0 {
+		slight := s
+		slight.Differences = state.Slight
+		u.Slight = append(u.Slight, slight)
+	}
+
 	switch {
 	case len(state.Lasting) > 0:
 		s.Differences = state.Lasting
@@ -112,6 +120,9 @@ func (u *UnderLoad) add(s Setback, state recovery.Assessment, rec Record) {
 		s.Recovered = s.endOf(s.Differences, s.Period)
 	}
 
+	s.Differences = slices.DeleteFunc(s.Differences, func(d recovery.Difference) bool {
+		return d.Aspect == recovery.Traffic && d.Level < 1 && hasStandby(rec, d.Route)
+	})
 	if len(s.Differences) > 0 {
 		s.separateOwn(rec.Info.Control)
 		u.Setbacks = append(u.Setbacks, s)

@@ -33,17 +33,28 @@ const (
 const runControl = "run the control to see whether that also happens without faults"
 
 var recoveriesDecided = &Rule{
-	ID:        "recoveries-decided",
-	Stage:     Require,
-	Only:      applications,
-	Doc:       "When the time allowed for a recovery is over, each call must either work as before or have kept failing.",
+	ID:    "recoveries-decided",
+	Stage: Require,
+	Only:  applications,
+	Doc: "When the time allowed for a recovery is over, each call must either work as before or have kept failing. " +
+		"Failures that persist but are too rare for a finding get a note.",
 	Remedy:    remedy.Textf("find out from the services' logs why some requests still fail"),
 	Condition: &Condition{Stored: "the recovery from every fault was decided", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: OwnRemedy},
 	Apply: func(p *Pass) {
-		for _, s := range p.UnderLoad().Undecided {
+		u := p.UnderLoad()
+		if len(u.Slight) > 0 && len(u.Setbacks)+len(u.Undecided) == 0 {
+			noteSlightDifference(p, u.Slight[0])
+		}
+		for _, s := range u.Undecided {
 			p.Doubt("the application had neither failed nor fully recovered %s: %s", s.HowLate(s.To), facts.Symptom(s.Differences[0], p.Info.OpTimeout))
 		}
 	},
+}
+
+func noteSlightDifference(p *Pass, s facts.Setback) {
+	d := s.Differences[0]
+	p.Note("a few requests kept failing, but too few to count: %s, %s; before the first fault, %s of %s had failed", s.HowLate(s.To),
+		facts.Symptom(d, p.Info.OpTimeout), prose.Number(d.Usual.Sent-d.Usual.Served), prose.Number(d.Usual.Sent))
 }
 
 var failureUnderLoad = &Rule{
@@ -53,12 +64,13 @@ var failureUnderLoad = &Rule{
 	Doc: fmt.Sprintf("After each fault, an application must be as it was before the first one, while the load continues. Each member must be "+
 		"ready, and writes must become visible. No call may fail more often, get responses of another form, or take over %d times its "+
 		"usual 90th percentile plus %s. The bytes per request between a service and a dependency must not fall or rise by a factor of "+
-		"%d, if they flowed in every second of the baseline. They may move to a service that shares a word of its name. A difference "+
-		"in the requests must affect a further %s of them, and be significant (Fisher's exact test, p < %g). Any difference must last "+
-		"throughout the second half of the wait or its last %s, and must not occur in the control. If it ends late, it is a violation "+
-		"only if requests failed. Without a control, the evidence is too weak for rejections such as 409 and 429, for added fields and "+
-		"for traffic, which can all change with the application's data. It is also too weak if the requests never worked before, or if "+
-		"the application does not sustain the load without a fault either.",
+		"%d, if they flowed in every second of the baseline. They may move to a standby: a service whose name has a word in common, as "+
+		"geo-east and geo-west do, or one that was idle and whose own fault brings them back. A difference in a call must affect a "+
+		"further %s of its requests, and be significant (Fisher's exact test, p < %g). Any difference must last throughout the second "+
+		"half of the wait, or the last %s of a longer one, and must not occur in the control. If it ends late, it is a violation only if "+
+		"requests failed. Without a control, the evidence is too weak for rejections such as 409 and 429, for added fields, for missing "+
+		"nested fields and for traffic, which can all change with the application's data. It is also too weak if the requests never "+
+		"worked before, or if the application does not sustain the load without a fault either.",
 		recovery.SlowFactor, prose.HowLong(recovery.SlowMargin), recovery.TrafficFactor, prose.Percent(recovery.LargeShare),
 		recovery.Significance, prose.HowLong(recovery.LastingTime)),
 	Remedy:    remedy.Textf("read the services' logs from that heal on, and look for connections that are never made again"),
@@ -121,7 +133,7 @@ func lapseUnderLoad(p *Pass, s facts.Setback) (record.Finding, Lapse) {
 	}
 	f.Summary = fmt.Sprintf("%s: %s, %s", headline, when, facts.Symptom(d, p.Info.OpTimeout))
 	if d.Aspect == recovery.Forms && d.MayBeByDesign {
-		f.Explanation += " If the new fields are harmless, say with -> what a good response is."
+		f.Explanation += " If that change is harmless, say with -> what a good response is."
 	}
 	if p.HasControl() {
 		f.Explanation += " The same load without faults had no such effect."
@@ -147,6 +159,8 @@ func nameOf(d recovery.Difference) (name, headline string) {
 		return changedResponses, "the application's responses stayed different"
 	case d.Aspect == recovery.NoWork || d.Deviant[len(d.Deviant)-1].Pending:
 		return stalledWork, "the application responded but did no work"
+	case !d.IsOutage():
+		return noRecovery, "the application kept rejecting requests"
 	case d.Samples.AreMostly(recovery.HasFailed):
 		return noRecovery, "the application stayed down"
 	}

@@ -69,7 +69,7 @@ func TestADifferenceIsBlamedOnAFaultOnlyIfTheControlLacksIt(t *testing.T) {
 	}{
 		"none":              {nil, "unknown", "run the control"},
 		"one that failed":   {&record.Control{Error: "no space"}, "unknown", "run the control"},
-		"a healthy one":     {controlOf(application()), "invalid", "the application stayed down"},
+		"a healthy one":     {controlOf(application()), "invalid", "the application kept rejecting requests"},
 		"one that sold out": {controlOf(soldOut()), "unknown", "changes even without faults"},
 	} {
 		r := soldOut()

@@ -79,19 +79,25 @@ func (r Response) bodyForm() []string {
 	return []string{responses.Content("text", isEmptyValue(r.value))}
 }
 
+// objectForm includes the fields of each top-level object, because many applications wrap their results in one.
 func objectForm(object map[string]any) []string {
 	words := []string{responses.Content(responses.ObjectWord, len(object) == 0)}
-	if len(object) > maxFormFields {
-		return words
-	}
-
-	// Names that are data come and go, so they are left out.
-	for _, name := range slices.Sorted(maps.Keys(object)) {
-		if name != "" && nameForm(name) == name {
-			words = append(words, responses.Field(name, isEmptyValue(object[name])))
+	for _, name := range fixedNames(object) {
+		words = append(words, responses.Field([]string{name}, isEmptyValue(object[name])))
+		inner, _ := object[name].(map[string]any)
+		for _, innerName := range fixedNames(inner) {
+			words = append(words, responses.Field([]string{name, innerName}, isEmptyValue(inner[innerName])))
 		}
 	}
 	return words
+}
+
+// fixedNames returns the sorted names of an object's fields, without those that are data, which come and go.
+func fixedNames(object map[string]any) []string {
+	if len(object) > maxFormFields {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(object)), func(name string) bool { return name == "" || nameForm(name) != name })
 }
 
 // isEmptyValue is also true of an object with nothing but empty values, which is how GraphQL reports that its resolvers have failed.

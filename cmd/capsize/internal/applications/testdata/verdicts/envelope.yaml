@@ -1,0 +1,3 @@
+compose: envelope.compose.yaml
+calls:
+  browse: GET /products

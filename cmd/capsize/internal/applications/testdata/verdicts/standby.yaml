@@ -1,0 +1,3 @@
+compose: standby.compose.yaml
+calls:
+  browse: GET /products
