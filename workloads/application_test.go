@@ -334,22 +334,30 @@ func TestAStaleCacheEntryMustExpire(t *testing.T) {
 	runAgainst(t, w, cached(o, time.Hour, "n2"), application(), promising(harness.Converges), o.schedule).expect(t, harness.Invalid, "converges")
 }
 
-// rejectingAfterLoad returns a server that fails for a time from the end of the load.
-func rejectingAfterLoad(err error, length time.Duration) behavior {
+// limitingFinalReads returns a server that rejects all requests for a time from the first final read, and the option that it needs.
+func limitingFinalReads(length time.Duration) (behavior, option) {
+	var isFinal atomic.Bool
+	watch := func(test *harness.Test, _ *harness.About) {
+		test.Watch = func(s harness.Status) { isFinal.Store(s.Phase == harness.PhaseFinal) }
+	}
+
 	began := sync.OnceValue(time.Now)
-	return func(_ context.Context, _ string, _ harness.Call, serve serving) (harness.Result, error) {
-		if since := time.Since(began()) - 9900*time.Millisecond; since > 0 && since < length {
-			return harness.Result{}, err
+	server := func(_ context.Context, _ string, _ harness.Call, serve serving) (harness.Result, error) {
+		if isFinal.Load() && time.Since(began()) < length {
+			return harness.Result{}, harness.ErrRateLimited
 		}
 		return serve()
 	}
+	return server, watch
 }
 
 func TestRateLimitedFinalReadsAreNoUnreadableKey(t *testing.T) {
 	testtier.Slow(t)
-	options := []option{application(), unprobed, new(outage).schedule}
-	runAgainst(t, workloads.Set(), rejectingAfterLoad(harness.ErrRateLimited, time.Minute), options...).expect(t, harness.Valid, "")
-	runAgainst(t, workloads.Set(), rejectingAfterLoad(harness.ErrRateLimited, time.Hour), options...).expect(t, harness.Unknown, "kept the final reads")
+	server, watch := limitingFinalReads(time.Minute)
+	runAgainst(t, workloads.Set(), server, application(), unprobed, new(outage).schedule, watch).expect(t, harness.Valid, "")
+
+	server, watch = limitingFinalReads(time.Hour)
+	runAgainst(t, workloads.Set(), server, application(), unprobed, new(outage).schedule, watch).expect(t, harness.Unknown, "kept the final reads")
 }
 
 func TestAKeyWithoutItsSetupIsNotRead(t *testing.T) {
