@@ -86,14 +86,14 @@ var failureUnderLoad = &Rule{
 
 		u := p.UnderLoad()
 		reportsMember := u.Unready.After != nil && !isUnreadyInControl(p)
+		var harmless []facts.Setback
 		for _, s := range u.Setbacks {
 			switch {
 			case len(s.Differences) == 0:
 			case reportsMember && s.From == u.Unready.From && !s.Differences[0].IsOutage(): // the member is the cause
 			case len(reported) > 0 && s.Differences[0].Aspect == recovery.Traffic: // it may follow from the earlier finding
 			case s.IsHarmless():
-				p.Note("the recovery was complete only %s: after %s, %s", s.HowLate(s.Recovered), prose.HowLong(s.Observed.Length()),
-					facts.Symptom(s.Differences[0], p.Info.OpTimeout))
+				harmless = append(harmless, s)
 			default:
 				reportsMember = reportsMember && s.From != u.Unready.From
 				report(lapseUnderLoad(p, s))
@@ -102,10 +102,28 @@ var failureUnderLoad = &Rule{
 		if reportsMember {
 			report(unreadyLapse(p))
 		}
+		noteSlowRecoveries(p, harmless)
 		if slices.Contains(reported, lateRecovery) {
 			p.Note("if a recovery may take that long, %s", p.Advise("allow for it with a longer %s", remedy.Set("failover")))
 		}
 	},
+}
+
+// noteSlowRecoveries writes one note for each difference, about the first fault after which it was slow to end.
+func noteSlowRecoveries(p *Pass, setbacks []facts.Setback) {
+	for len(setbacks) > 0 {
+		first := setbacks[0]
+		d := first.Differences[0]
+		others := slices.DeleteFunc(slices.Clone(setbacks), func(s facts.Setback) bool { return s.Differences[0].IsLike(d) })
+
+		text := fmt.Sprintf("the recovery was complete only %s: after %s, %s", first.HowLate(first.Recovered),
+			prose.HowLong(first.Observed.Length()), facts.Symptom(d, p.Info.OpTimeout))
+		if repeats := len(setbacks) - len(others) - 1; repeats > 0 {
+			text += "; that happened again after " + prose.Counted(repeats, "later fault")
+		}
+		p.Note("%s", text)
+		setbacks = others
+	}
 }
 
 // lapseUnderLoad describes the worst difference of a setback.
