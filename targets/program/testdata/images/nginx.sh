@@ -3,6 +3,8 @@
 omitted=(iproute2 perl debconf)
 unpack nginx "${shell[@]}"
 add_user nginx 101
+add_user nobody 65534 # for a configuration that names no user
+echo nogroup:x:65534: >>root/etc/group
 ln -s /dev/stdout root/var/log/nginx/access.log
 ln -s /dev/stderr root/var/log/nginx/error.log
 cat >root/etc/nginx/nginx.conf <<'END'
