@@ -22,6 +22,8 @@ type network struct {
 	features map[string]string // see Cluster
 	probes   atomic.Uint64
 
+	disconnected sync.Map // has the names of the nodes whose connections a fault is ending
+
 	mu    sync.Mutex // guards state, and is held until the agents have answered
 	state faultState
 }

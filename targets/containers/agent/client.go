@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 
+	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 )
@@ -130,6 +131,17 @@ func (c *Client) Probed(ctx context.Context, nonce uint64) ([]string, error) {
 func (c *Client) ResetConnections(ctx context.Context, peers []string) (int, error) {
 	var n int
 	return n, c.call(ctx, server.Reset, peers, &n)
+}
+
+// Disconnect begins to end connections that peers have opened to this node, while the node responds on them.
+func (c *Client) Disconnect(ctx context.Context, plan disconnect.Plan) error {
+	return c.call(ctx, server.Disconnect, plan, nil)
+}
+
+// StopDisconnecting heals Disconnect, and returns how many connections have ended.
+func (c *Client) StopDisconnecting(ctx context.Context) (counts disconnect.Counts, err error) {
+	err = c.call(ctx, server.StopDisconnecting, nil, &counts)
+	return counts, err
 }
 
 // FillDisk fills the folder's disk to the last byte with the file ".capsize-filler".

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 )
@@ -18,6 +19,7 @@ type Network interface {
 	harness.ResponseCutter
 	harness.Shaper
 	harness.Prober
+	disconnect.Network
 }
 
 // DiskFailures says which operations of a disk fail with EIO.

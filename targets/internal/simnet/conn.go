@@ -208,7 +208,9 @@ func (c *Conn) freeRoom(size int) {
 // sendUnlessPaused sends a segment, or defers it until the host resumes.
 func (c *Conn) sendUnlessPaused(kind segmentKind, data []byte) {
 	if !c.host.paused() {
-		c.out.send(kind, data)
+		if kind != dataSegment || !c.disconnects(data) {
+			c.out.send(kind, data)
+		}
 		return
 	}
 	c.host.onResume(func() {

@@ -35,6 +35,8 @@ type link struct {
 	busyUntil    time.Time // when everything that was sent at the limited rate has passed
 	streams      []*stream // of connections that are open or still have segments in flight
 	traffic      harness.Traffic
+
+	disconnection *disconnection // nil without that fault
 }
 
 func (l *link) betweenNodes() bool { return l.From != Clients && l.To != Clients && l.From != l.To }

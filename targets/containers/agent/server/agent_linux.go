@@ -25,6 +25,8 @@ type agent struct {
 	features map[string]string // "" or why a feature is unsupported; does not change
 	queuing  func(queue uint16) expr.Any
 
+	disconnector *disconnector // nil if the kernel has no packet queues
+
 	mu      sync.Mutex
 	config  Config
 	links   []link
@@ -46,6 +48,7 @@ func start(port int) (*agent, error) {
 		return a, nil
 	}
 	a.features, a.queuing = testFeatures(a.table)
+	a.features[FeatureDisconnect] = a.startDisconnector()
 	if err := a.table.replace(nil); err != nil {
 		p.close()
 		return nil, errors.Join(err, a.table.remove())
@@ -63,6 +66,9 @@ func (a *agent) close() {
 	}
 	if err := errors.Join(a.table.replace(nil), a.closeQueues(), a.table.remove()); err != nil {
 		fmt.Fprintln(os.Stderr, "clean up:", err)
+	}
+	if a.disconnector != nil {
+		_ = a.disconnector.queues.close()
 	}
 }
 
@@ -152,7 +158,7 @@ func (a *agent) openQueues() error {
 	for _, l := range a.links {
 		numbers = append(numbers, l.queue)
 	}
-	q, err := openQueues(slices.Compact(numbers))
+	q, err := openQueues(slices.Compact(numbers), lengthsOnly)
 	if err != nil {
 		return err
 	}
@@ -176,7 +182,10 @@ func (a *agent) openQueues() error {
 }
 
 func (a *agent) plan(s State) plan {
-	return plan{links: a.links, ports: a.config.ClientPorts, state: s, queuing: a.queuing, canReject: a.features[FeatureRefuse] == ""}
+	return plan{
+		links: a.links, ports: a.config.ClientPorts, state: s, queuing: a.queuing, canReject: a.features[FeatureRefuse] == "",
+		disconnectedPorts: a.disconnector.activePorts(),
+	}
 }
 
 // apply puts a state into effect. Shapers get their settings before the rules queue packets to them, and let their

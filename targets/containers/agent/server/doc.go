@@ -2,7 +2,7 @@
 // CAP_NET_ADMIN as its only capability. Package agent is the client.
 //
 // The agent is compiled into cmd/capsize-node, which should stay small and quick to build. It therefore imports only the capsize
-// packages clock, damage, disk and nodelog.
+// packages clock, damage, disconnect, disk and nodelog.
 //
 // A datastore's containers share the agent's network namespace, so their images need no special tools.
 //
@@ -19,6 +19,8 @@
 //     A shaper queues at most 4096 packets. With a rate limit, it also queues at most one second of traffic or 128 kB, whichever is
 //     larger. It drops further packets and counts them as lost. If the agent dies, packets are delivered without delay.
 //   - Reset destroys the local sockets through inet_diag, and the kernel then sends a TCP reset to the other end.
+//   - Disconnect queues the segments that the node's listeners send to peers. The agent rewrites some of them into a FIN with half of the
+//     data, or into an RST, and then destroys the local socket. It is the only fault of a link that the sending node injects.
 //
 // Counters measure bytes of IP packets, including headers. They are zero when the agent starts and never decrease. The agents' own
 // packets are subject to the same faults but are not counted, so Held is evidence that a fault affected the datastore.

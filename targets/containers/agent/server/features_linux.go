@@ -20,7 +20,7 @@ const (
 func allUnsupported(why error) map[string]string {
 	features := map[string]string{}
 	for _, feature := range []string{
-		FeatureCut, FeatureRefuse, FeatureLoss, FeatureDelay, FeatureRate, FeatureReset, FeatureClients,
+		FeatureCut, FeatureRefuse, FeatureLoss, FeatureDelay, FeatureRate, FeatureReset, FeatureClients, FeatureDisconnect,
 	} {
 		features[feature] = "network faults are not supported on this host: " + why.Error()
 	}
@@ -62,7 +62,7 @@ func testFeatures(t *table) (features map[string]string, queuing func(queue uint
 
 // testQueues returns an error if a process cannot receive queued packets.
 func testQueues() error {
-	q, err := openQueues([]uint16{testQueue})
+	q, err := openQueues([]uint16{testQueue}, lengthsOnly)
 	if err != nil {
 		return fmt.Errorf("%w (requires a kernel with CONFIG_NETFILTER_NETLINK_QUEUE)", err)
 	}

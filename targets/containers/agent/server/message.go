@@ -14,23 +14,25 @@ const TokenVariable = "CAPSIZE_AGENT_TOKEN"
 
 // The commands.
 const (
-	Configure     = "configure"
-	Apply         = "apply"
-	Count         = "counters"
-	Features      = "features"
-	Addresses     = "addresses"
-	Probe         = "probe"
-	Probed        = "probed"
-	Reset         = "reset"
-	FillDisk      = "fill disk"
-	FreeDisk      = "free disk"
-	DiskSpace     = "disk space"
-	AwaitFullDisk = "await full disk"
-	ShiftClock    = "shift clock"
-	WaitsByClock  = "waits by clock"
-	ListSockets   = "list sockets"
-	Fence         = "fence"
-	Tunnel        = "tunnel" // its connection stays open after the answer
+	Configure         = "configure"
+	Apply             = "apply"
+	Count             = "counters"
+	Features          = "features"
+	Addresses         = "addresses"
+	Probe             = "probe"
+	Probed            = "probed"
+	Reset             = "reset"
+	Disconnect        = "disconnect"
+	StopDisconnecting = "stop disconnecting"
+	FillDisk          = "fill disk"
+	FreeDisk          = "free disk"
+	DiskSpace         = "disk space"
+	AwaitFullDisk     = "await full disk"
+	ShiftClock        = "shift clock"
+	WaitsByClock      = "waits by clock"
+	ListSockets       = "list sockets"
+	Fence             = "fence"
+	Tunnel            = "tunnel" // its connection stays open after the answer
 )
 
 // MaxMessage is the size of the largest request or answer in bytes.
@@ -96,4 +98,6 @@ const (
 	FeatureRate    = "rate"
 	FeatureReset   = "reset"
 	FeatureClients = "clients"
+
+	FeatureDisconnect = "disconnect"
 )

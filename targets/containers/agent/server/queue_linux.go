@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"syscall"
 
 	"github.com/mdlayher/netlink"
@@ -24,12 +25,20 @@ const (
 )
 
 const (
-	// copiedBytes is how much of each packet the kernel copies. With 0 it would not report the length either.
-	copiedBytes = 1
 	// kernelPackets is the capacity of the kernel's queue. It is larger than that of a shaper, so that the shaper
 	// decides which packets are dropped. If it overflows all the same, packets pass.
 	kernelPackets = 4 * shaperPackets
 	queueBuffer   = 8 << 20 // socket buffer for messages that were not read yet
+)
+
+// queueMode says how the kernel passes packets to the agent.
+type queueMode struct{ copiedBytes, flags uint32 }
+
+var (
+	// lengthsOnly copies one byte, because the kernel would not report the length of none. Merged segments stay merged.
+	lengthsOnly = queueMode{copiedBytes: 1, flags: flagFailOpen | flagGSO}
+	// wholePackets has each packet as it is on the wire, with its checksum.
+	wholePackets = queueMode{copiedBytes: math.MaxUint16, flags: flagFailOpen}
 )
 
 // packet is a packet that waits in the kernel for a verdict.
@@ -38,6 +47,8 @@ type packet struct {
 	id    uint32
 	mark  uint32
 	bytes int
+	// content has the bytes that the kernel has copied. It is valid until the function that was handed the packet returns.
+	content []byte
 }
 
 // queues receives queued packets from the kernel and sends verdicts.
@@ -47,7 +58,7 @@ type queues struct {
 }
 
 // openQueues binds the queues with these numbers. They must be empty.
-func openQueues(numbers []uint16) (*queues, error) {
+func openQueues(numbers []uint16, mode queueMode) (*queues, error) {
 	conn, err := netlink.Dial(unix.NETLINK_NETFILTER, nil)
 	if err != nil {
 		return nil, fmt.Errorf("open the packet queues: %w", err)
@@ -63,21 +74,21 @@ func openQueues(numbers []uint16) (*queues, error) {
 		return nil, errors.Join(err, conn.Close())
 	}
 	for _, number := range numbers {
-		if err := q.bind(number); err != nil {
+		if err := q.bind(number, mode); err != nil {
 			return nil, errors.Join(fmt.Errorf("bind packet queue %d: %w", number, err), conn.Close())
 		}
 	}
 	return q, nil
 }
 
-func (q *queues) bind(number uint16) error {
+func (q *queues) bind(number uint16, mode queueMode) error {
 	for _, attributes := range [][]netlink.Attribute{
 		{{Type: configCommand, Data: []byte{commandBind, 0, 0, 0}}},
 		{
-			{Type: configParameters, Data: append(binary.BigEndian.AppendUint32(nil, copiedBytes), copyPacket)},
+			{Type: configParameters, Data: append(binary.BigEndian.AppendUint32(nil, mode.copiedBytes), copyPacket)},
 			{Type: configLength, Data: binary.BigEndian.AppendUint32(nil, kernelPackets)},
 			{Type: configMask, Data: binary.BigEndian.AppendUint32(nil, flagFailOpen|flagGSO)},
-			{Type: configFlags, Data: binary.BigEndian.AppendUint32(nil, flagFailOpen|flagGSO)},
+			{Type: configFlags, Data: binary.BigEndian.AppendUint32(nil, mode.flags)},
 		},
 	} {
 		data, err := netlink.MarshalAttributes(attributes)
@@ -104,7 +115,7 @@ func queueHeader(number uint16) []byte {
 // read calls hand for each packet until the queues are closed. It goes on after an overrun, since the kernel lets
 // those packets pass.
 func (q *queues) read(hand func(packet)) {
-	buffer := make([]byte, 64<<10)
+	buffer := make([]byte, 128<<10) // for the largest packet with its attributes
 	for {
 		var n int
 		var failed error
@@ -155,8 +166,9 @@ func (p *packet) take(attributes []byte) (known bool) {
 			p.mark = binary.BigEndian.Uint32(data)
 		case kind == attributeLength && len(data) >= 4:
 			p.bytes = int(binary.BigEndian.Uint32(data))
-		case kind == attributePayload && p.bytes == 0: // longer packets have a length attribute
-			p.bytes = len(data)
+		case kind == attributePayload:
+			p.content = data
+			p.bytes = max(p.bytes, len(data)) // longer packets have a length attribute
 		}
 		attributes = attributes[min((length+3)&^3, len(attributes)):]
 	}
@@ -164,19 +176,20 @@ func (p *packet) take(attributes []byte) (known bool) {
 }
 
 // decide lets one packet pass, or drops it.
-func (q *queues) decide(p packet, pass bool) { q.send(queueVerdict, p, pass) }
+func (q *queues) decide(p packet, pass bool) { q.send(queueVerdict, p, pass, nil) }
+
+// replace lets other bytes pass in place of a packet.
+func (q *queues) replace(p packet, content []byte) { q.send(queueVerdict, p, true, content) }
 
 // decideUpTo does the same with the packet and all that were queued before it.
-func (q *queues) decideUpTo(p packet, pass bool) { q.send(queueVerdictBatch, p, pass) }
+func (q *queues) decideUpTo(p packet, pass bool) { q.send(queueVerdictBatch, p, pass, nil) }
 
-func (q *queues) send(message uint16, p packet, pass bool) {
+func (q *queues) send(message uint16, p packet, pass bool, replacement []byte) {
 	verdict := uint32(verdictDrop)
 	if pass {
 		verdict = verdictAccept
 	}
-	const length = unix.NLMSG_HDRLEN + 4 + unix.NLA_HDRLEN + 8
-	b := make([]byte, 0, length)
-	b = binary.NativeEndian.AppendUint32(b, length)
+	b := make([]byte, 4, unix.NLMSG_HDRLEN+4+unix.NLA_HDRLEN+8) // begins with its length
 	b = binary.NativeEndian.AppendUint16(b, unix.NFNL_SUBSYS_QUEUE<<8|message)
 	b = binary.NativeEndian.AppendUint16(b, unix.NLM_F_REQUEST)
 	b = append(b, make([]byte, 8)...) // sequence and port
@@ -185,6 +198,13 @@ func (q *queues) send(message uint16, p packet, pass bool) {
 	b = binary.NativeEndian.AppendUint16(b, attributeVerdict)
 	b = binary.BigEndian.AppendUint32(b, verdict)
 	b = binary.BigEndian.AppendUint32(b, p.id)
+	if replacement != nil {
+		b = binary.NativeEndian.AppendUint16(b, uint16(unix.NLA_HDRLEN+len(replacement)))
+		b = binary.NativeEndian.AppendUint16(b, attributePayload)
+		b = append(b, replacement...)
+		b = append(b, make([]byte, -len(b)&3)...) // to a multiple of four
+	}
+	binary.NativeEndian.PutUint32(b, uint32(len(b)))
 	// This fails only if the packet is gone or the queue is closed, and then no verdict is needed.
 	_ = q.raw.Control(func(fd uintptr) {
 		_ = unix.Sendto(int(fd), b, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK})

@@ -51,6 +51,8 @@ type plan struct {
 	state     State
 	queuing   func(queue uint16) expr.Any
 	canReject bool
+
+	disconnectedPorts []uint16
 }
 
 func (p plan) rules() []rule {
@@ -175,6 +177,7 @@ func (p plan) leaving() []rule {
 	if p.state.PoweredOff {
 		rules = append(rules, p.leavingWithoutPower()...)
 	}
+	rules = append(rules, p.disconnecting()...)
 	rules = append(rules, p.toClients(chainLeave, sourcePort, verdict(expr.VerdictGoto, chainOutside))...)
 	for _, l := range p.links {
 		to := isAddress(l.address, destinationV4, destinationV6)
@@ -254,13 +257,12 @@ func isHousekeeping() []expr.Any {
 func isPush() []expr.Any { return hasTCPFlag(flagPSH) }
 
 // Some flags of a TCP segment.
-const flagRST, flagPSH, flagACK = 0x04, 0x08, 0x10
+const flagFIN, flagRST, flagPSH, flagACK = 0x01, 0x04, 0x08, 0x10
 
 // hasTCPFlag matches the TCP segments that have any of the flags.
 func hasTCPFlag(flags byte) []expr.Any {
-	const flagsOffset = 13
 	return with(isProtocol(unix.IPPROTO_TCP), []expr.Any{
-		&expr.Payload{DestRegister: register, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1},
+		&expr.Payload{DestRegister: register, Base: expr.PayloadBaseTransportHeader, Offset: flagsTCP, Len: 1},
 		&expr.Bitwise{SourceRegister: register, DestRegister: register, Len: 1, Mask: []byte{flags}, Xor: []byte{0}},
 		&expr.Cmp{Op: expr.CmpOpNeq, Register: register, Data: []byte{0}},
 	})

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
@@ -177,6 +178,9 @@ func (a *agent) commands() map[string]command {
 		DiskSpace:   does(func(_ context.Context, folder string) (any, error) { return diskSpace(folder) }),
 
 		AwaitFullDisk: does(func(ctx context.Context, dirs []string) (any, error) { return space.awaitFull(ctx, dirs), nil }),
+
+		Disconnect:        does(func(_ context.Context, p disconnect.Plan) (any, error) { return nil, a.disconnect(p) }),
+		StopDisconnecting: does(func(context.Context, struct{}) (any, error) { return a.stopDisconnecting() }),
 
 		SurveyFiles: does(func(_ context.Context, r survey.Request) (any, error) { return survey.Take(r.Root, r) }),
 		ReadFile:    does(func(_ context.Context, f File) (any, error) { return rootfs.ReadFile(f.Root, f.Path) }),

@@ -160,7 +160,7 @@ func FuzzEachPacket(f *testing.F) {
 	})
 	var got packet
 	eachPacket(good, func(p packet) { got = p })
-	if got != (packet{queue: 7, id: 9, bytes: 512}) {
+	if got.queue != 7 || got.id != 9 || got.mark != 0 || got.bytes != 512 {
 		f.Errorf("read %+v", got)
 	}
 }

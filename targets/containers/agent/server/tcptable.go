@@ -35,8 +35,10 @@ func listSockets() (Sockets, error) {
 // The states of a socket in those tables.
 const stateEstablished, stateListening = "01", "0A"
 
+// connection is a TCP connection as this node sees it.
+type connection struct{ local, remote netip.AddrPort }
+
 func parseSockets(tables string) (found Sockets) {
-	type connection struct{ local, remote netip.AddrPort }
 	var connections []connection
 	for line := range strings.Lines(tables) {
 		fields := strings.Fields(line)
