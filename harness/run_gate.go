@@ -5,8 +5,11 @@ import (
 	"time"
 )
 
-// reliefInterval is the pause between the calls of a relieved load.
-const reliefInterval = 250 * time.Millisecond
+// The pauses between the calls of a relieved load.
+const (
+	reliefInterval = 250 * time.Millisecond // after the application has failed to recover
+	outageInterval = 2 * time.Second        // in an outage that has outlasted common timeouts
+)
 
 // gate can delay the calls of a load, skip them, or reduce them to one at a time. It is safe for concurrent use.
 type gate struct {
@@ -14,9 +17,9 @@ type gate struct {
 	heldUntil time.Time
 	isClosed  bool
 
-	isRelieved bool
-	caller     *worker // of a relieved load; nil between its calls
-	next       time.Time
+	relief time.Duration // the pause between calls, or 0 for the full load
+	caller *worker       // of a relieved load; nil between its calls
+	next   time.Time
 }
 
 func (g *gate) holdFor(d time.Duration) {
@@ -38,10 +41,11 @@ func (g *gate) setClosed(isClosed bool) {
 	g.isClosed = isClosed
 }
 
-func (g *gate) setRelieved(isRelieved bool) {
+// relieve admits one call at a time, with a pause after each. The pause 0 restores the full load.
+func (g *gate) relieve(pause time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.isRelieved = isRelieved
+	g.relief = pause
 }
 
 // admit reports whether a worker may make its call, instead of skipping it.
@@ -51,7 +55,7 @@ func (g *gate) admit(w *worker) bool {
 	if g.isClosed {
 		return false
 	}
-	if !g.isRelieved {
+	if g.relief == 0 {
 		return true
 	}
 	if g.caller != nil || time.Now().Before(g.next) {
@@ -67,7 +71,7 @@ func (g *gate) release(w *worker) {
 	defer g.mu.Unlock()
 	if g.caller == w {
 		g.caller = nil
-		g.next = time.Now().Add(reliefInterval)
+		g.next = time.Now().Add(g.relief)
 	}
 }
 

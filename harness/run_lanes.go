@@ -222,10 +222,14 @@ func (l *lanes) heals() (count int) {
 	return count
 }
 
-// victims counts, for each node, the faults that have affected it.
-func (l *lanes) victims() map[string]int {
+// victims counts, for each node, the faults that have affected it, as the next fault sees them.
+func (l *lanes) victims(next Fault) map[string]int {
+	_, takesOwnTurns := next.(interface{ TakesOwnTurns() })
 	counts := map[string]int{}
 	for _, s := range l.snapshot() {
+		if takesOwnTurns && s.Fault != next.Name() {
+			continue
+		}
 		for _, node := range s.Nodes {
 			counts[node]++
 		}
@@ -336,11 +340,11 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike, aimedAt string) (i
 	inEffect := func(other history.Strike) bool { return other.State == history.Injected }
 	ctx = context.WithValue(ctx, overlapsKey{}, slices.ContainsFunc(l.snapshot(), inEffect))
 	load := ctx
-	victims := l.victims()
+	victims := l.victims(s.Fault)
 	if aimedAt != "" {
 		victims[aimedAt] = -1 // faults prefer the nodes with the lowest count
 	}
-	ctx, cancel := context.WithTimeout(WithVictims(context.WithoutCancel(ctx), victims), injectLimit)
+	ctx, cancel := context.WithTimeout(WithVictims(context.WithoutCancel(ctx), victims), injectionTimeout(s.Fault))
 	defer cancel()
 	late := make(chan Injection, 1)
 	injection, err = contain.Call(ctx, faultGrace, func(ctx context.Context) (Injection, error) {
@@ -375,6 +379,13 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike, aimedAt string) (i
 		err = errors.New("the fault has no heal function (Injection.Heal is nil)")
 	}
 	return injection, began, err
+}
+
+func injectionTimeout(fault Fault) time.Duration {
+	if slow, ok := fault.(interface{ InjectionTimeout() time.Duration }); ok {
+		return slow.InjectionTimeout()
+	}
+	return injectLimit
 }
 
 // heal collects the evidence and heals the fault. It does so even if ctx has ended, because the run was interrupted.

@@ -80,7 +80,7 @@ func (m *loadMonitor) relieve(ctx context.Context, healed time.Duration) {
 	if control == replay.WithoutRelief {
 		deadline = until
 	} else {
-		m.load.gate.setRelieved(true)
+		m.load.gate.relieve(reliefInterval)
 	}
 	isReady := !isUnreadyMember(m.awaitMembers(ctx, deadline))
 	r.isServing = m.awaitService(ctx, norm, test.Relieved, deadline) && isReady
@@ -91,7 +91,7 @@ func (m *loadMonitor) relieve(ctx context.Context, healed time.Duration) {
 	test.Resumed = m.now()
 	if control == 0 {
 		r.watcher.phase(PhaseHeal, "recovered; testing the same load without a fault", test.Timeout)
-		m.load.gate.setRelieved(false)
+		m.load.gate.relieve(0)
 		Wait(ctx, test.Timeout)
 	}
 }

@@ -235,7 +235,8 @@ func (m *loadMonitor) awaitService(ctx context.Context, norm recovery.Norm, from
 // beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where only it can notice that
 // the connection is dead. The short crashes interrupt work in progress.
 //
-// The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active.
+// The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active. An
+// outage without a failover lasts as planned, but at a low rate: it tests clients' timers, and the full load would only build a backlog.
 func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 	if s.For >= pacing.LongOutage && history.InferEffects(s.Fault.Name()).Restarts {
 		Wait(ctx, pacing.MinRest)               // for the last second of a backlog
@@ -246,11 +247,18 @@ func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 	return func(ctx context.Context, injection Injection) {
 		m.load.gate.holdFor(0)
 		injected := m.now()
-		hasPeers := func(node string) bool { return len(m.run.info.Roles.Of(node).Nodes) > 1 }
-		if slices.ContainsFunc(injection.Nodes, hasPeers) && Wait(ctx, pacing.LongOutage+pacing.Observation) {
+		if !Wait(ctx, pacing.LongOutage+pacing.Observation) {
+			return
+		}
+
+		isSpared := func(node string) bool { return !slices.Contains(injection.Nodes, node) }
+		hasSparedPeer := func(node string) bool { return slices.ContainsFunc(m.run.info.Roles.Of(node).Nodes, isSpared) }
+		if slices.ContainsFunc(injection.Nodes, hasSparedPeer) {
 			m.awaitService(ctx, m.normAt(injected), injected, facts.Never)
 			return
 		}
+		m.load.gate.relieve(outageInterval)
+		defer m.load.gate.relieve(0)
 		<-ctx.Done()
 	}
 }

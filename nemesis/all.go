@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
@@ -69,11 +70,13 @@ func declarations() []declaration {
 			orSite(orProcess(Kill)), takesArgument | takesProcess},
 		{"stop", "shut nodes down gracefully, then restart them; stop:all is an orderly restart of the whole cluster",
 			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop), takesArgument | takesProcess},
+		{"roll", "one step of a rolling restart: shut down the node whose turn it is gracefully, then restart it",
+			[]string{"roll", "roll:minority"}, onTargets(Roll), refusesRegions},
 		{"wipe", "kill nodes and erase their disks; wiping a majority loses acknowledged writes",
 			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe), refusesRegions},
-		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; use unplug:all to test durability",
-			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:leader:@wal/wal.go:812"}, orSite(onTargets(Unplug)),
-			takesArgument},
+		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; frozen first lets requests arrive at a frozen node",
+			[]string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:one:frozen", "unplug:leader:@wal/wal.go:812"},
+			orSite(parseUnplug), takesArgument},
 		{"flip", "stop nodes, invert one bit in a data file, and restart them; a run damages at most a minority",
 			[]string{"flip", "flip:leader", "flip:minority:*.wal", "flip:n3:msgs/*.blk"}, onFiles(Flip),
 			takesArgument | refusesRegions},
@@ -88,6 +91,9 @@ func declarations() []declaration {
 			takesArgument},
 		{"reset", "reset the open connections between nodes once",
 			[]string{"reset", "reset:leader", "reset:all"}, onTargets(Reset), 0},
+		{"disconnect", "end other nodes' connections to a node while it responds, with a reset or with a close in the middle (default: both)",
+			[]string{"disconnect", "disconnect:leader", "disconnect:all:reset", "disconnect:n3:close"},
+			onAmount(func(t Targets, only disconnect.Ending) harness.Fault { return disconnection{t, only} }, parseEnding), takesArgument},
 		{"fill", "fill the nodes' disks completely",
 			[]string{"fill", "fill:leader", "fill:all", "fill:n1+n2"}, onTargets(Fill), 0},
 		{"hang", "block fsync and synchronous writes until the fault is healed",

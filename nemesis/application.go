@@ -15,8 +15,15 @@ const replicaPauses = 5
 // pauseJitter varies the long faults with the seed, so that they do not always end at the same phase of a periodic job.
 const pauseJitter = time.Second
 
-// addForApplication visits every service. The partitions come last, because a restart would erase the stale entries that they leave in a cache.
-func (s *Standard) addForApplication(about harness.About, powerLoss func(Targets) harness.Fault, untilFailover time.Duration) {
+// The durations of the outage that outlasts clients' limits of reconnection. Common limits are 20 to 30 s. The NATS client for Go has two
+// minutes, for which only a simulation has the time.
+const (
+	extendedOutage          = 35 * time.Second
+	simulatedExtendedOutage = 150 * time.Second
+)
+
+// addForApplication visits every service. The quick faults that find the most come first.
+func (s *Standard) addForApplication(about harness.About, runtime string, untilFailover time.Duration) {
 	var dependencies, users []group
 	for _, role := range about.Roles {
 		if slices.Contains(about.Application.Dependencies, role.Name) && !role.ServesClients {
@@ -33,26 +40,35 @@ func (s *Standard) addForApplication(about harness.About, powerLoss func(Targets
 		s.addLongOutages(g, untilFailover, Pause(g.member()))
 	}
 	for _, g := range users {
+		s.add(pacing.Observation, Kill(g.member()))
+		s.addRollingRestart(g)
+	}
+
+	// Some clients reconnect once but not twice. No user is restarted in between.
+	for _, g := range dependencies {
+		s.add(briefOutage, Kill(g.member()))
+		s.addExtra(pacing.Observation, Disconnect(g.member()))
+		s.add(pacing.Observation, s.ifSupported(freezeAndUnplug(g.member()), Kill(g.member())))
+		if g.size > 1 {
+			s.addLongOutages(g, untilFailover, Kill(g.member()))
+		}
+	}
+
+	for _, g := range users {
 		pauses := 1
 		if g.size > 1 {
 			pauses = replicaPauses
 		}
 		s.round = append(s.round, slices.Repeat([]step{longOutage(Pause(g.member()))}, pauses)...)
-		s.add(pacing.Observation, Kill(g.member()))
 		if len(about.Roles) < 2 && g.size > 1 { // the nodes depend on each other
 			s.round = append(s.round, longOutage(Partition(Shape(g.member()))))
 		}
 	}
+	for _, g := range dependencies {
+		s.addExtendedOutage(g, about, runtime)
+	}
 
-	// Some clients reconnect once but not twice, and others give up after some seconds. No user is restarted in between.
-	for _, g := range dependencies {
-		s.add(pacing.Observation, Kill(g.member()))
-		s.addLongOutages(g, untilFailover, Kill(g.member()))
-		s.add(briefOutage, Kill(g.member()))
-	}
-	for _, g := range dependencies {
-		s.round = append(s.round, longOutage(powerLoss(g.member())))
-	}
+	// These come last, because a restart would erase the stale entries that they leave in a cache.
 	for _, g := range dependencies {
 		s.addLongOutages(g, untilFailover, Partition(Shape(g.member())))
 	}
@@ -73,6 +89,26 @@ func (s *Standard) addLongOutages(g group, untilFailover time.Duration, fault ha
 		turns = 1
 	}
 	s.round = append(s.round, slices.Repeat([]step{outage}, turns)...)
+}
+
+// addExtendedOutage kills all nodes of a dependency, unless only an operator could bring them back.
+func (s *Standard) addExtendedOutage(g group, about harness.About, runtime string) {
+	duration := extendedOutage
+	if runtime == harness.VirtualRuntime {
+		duration = simulatedExtendedOutage
+	}
+
+	outage := step{limit: duration, expected: duration, isExtra: true}
+	switch {
+	case g.size == 1:
+		outage.fault = Kill(g.member())
+		outage.standIn = new(longOutage(outage.fault))
+	case about.ManualRecovery == "":
+		outage.fault = Kill(g.targets(AllNodes))
+	default:
+		return
+	}
+	s.round = append(s.round, outage)
 }
 
 // member selects the leader, or else the node that has been hit least.

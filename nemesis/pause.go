@@ -20,12 +20,16 @@ type pause struct{ targets Targets }
 func (p pause) Name() string { return "pause:" + string(p.targets) }
 
 func (p pause) Supports(cluster harness.Cluster) error {
+	return cmp.Or(supportsPausing(p.Name(), cluster), p.targets.supports(p.Name(), cluster))
+}
+
+func supportsPausing(fault string, cluster harness.Cluster) error {
 	for _, n := range cluster.Nodes() {
 		if able, ok := n.(interface{ CanPause() error }); ok && able.CanPause() != nil {
-			return unsupported(p.Name(), fmt.Errorf("%s: %w", n.Name(), able.CanPause()))
+			return unsupported(fault, fmt.Errorf("%s: %w", n.Name(), able.CanPause()))
 		}
 	}
-	return cmp.Or(needNodes[harness.Pauser](p.Name(), cluster), p.targets.supports(p.Name(), cluster))
+	return needNodes[harness.Pauser](fault, cluster)
 }
 
 func (p pause) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {

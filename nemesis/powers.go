@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 )
 
 // lacks says, for each optional interface that faults use, what a cluster without it cannot do and where that works.
@@ -33,6 +34,7 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.ClientNetwork]():  "its clients cannot be disconnected; " + worksWhenIsolated,
 	reflect.TypeFor[harness.ResponseCutter](): "its responses to clients cannot be dropped; " + worksWhenIsolated,
 	reflect.TypeFor[harness.Shaper]():         "its network cannot delay, drop or reset traffic",
+	reflect.TypeFor[disconnect.Network]():     "its connections cannot be ended during a response; " + worksOnLinuxNodes + ", or " + simulatedServer,
 	reflect.TypeFor[harness.Members]():        "its membership cannot be changed; this fault needs etcd, NATS, or raft in the containers or virtual runtime",
 	reflect.TypeFor[harness.Administrable]():  lacksAdmin,
 	reflect.TypeFor[harness.Upgrader]():       "its nodes have only one version",

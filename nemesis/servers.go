@@ -65,7 +65,11 @@ func drawForServer(rng *rand.Rand, given harness.Test) (drawn harness.Test, clie
 		r.budget *= realTimeFactor
 	}
 
-	draw(rng, r.scenarios())()
+	scenario := draw(rng, r.scenarios())
+	if r.hasMaintenance() {
+		scenario = r.maintain
+	}
+	scenario()
 	r.drawn.Rate = max(1, float64(int(r.budget/r.drawn.TimeLimit.Seconds())))
 	return r.drawn, r.clientsPerNode
 }

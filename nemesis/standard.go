@@ -14,14 +14,15 @@ import (
 // StandardName stands for [Standard] in a plan.
 const StandardName = faultname.Standard
 
-// Standard injects a power loss, a partition, a pause and a kill into the members of a cluster that matter. Its strikes are paced: see
-// harness.Strike. Use [NewStandard] to create one.
+// Standard injects a power loss, a partition, a pause and a kill into the members of a cluster that matter. Where the cluster supports
+// them, it adds a rolling restart and new addresses. Its strikes are paced: see harness.Strike. Use [NewStandard] to create one.
 type Standard struct {
 	round      []step
 	failover   time.Duration
 	startup    time.Duration
 	size       int
 	exclusions []harness.Exclusion
+	prototype  *harness.Prototype // nil if the target has none
 }
 
 // step is a fault of a round, with its longest and its likely duration.
@@ -29,6 +30,10 @@ type step struct {
 	fault           harness.Fault
 	limit, expected time.Duration
 	jitter          time.Duration // the seed adds up to this much to the limit
+
+	// isExtra means that the step is skipped if the cluster does not support it, and is left out of a time limit that is too short.
+	isExtra bool
+	standIn *step // replaces it in such a time limit
 }
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
@@ -44,22 +49,24 @@ func NewStandard(test harness.Test) Standard {
 	about := harness.AboutOf(test.Target)
 	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}
 	s.exclusions = about.Exclusions
+	if about.Prototype != nil {
+		s.prototype = new(about.Prototype(test.Runtime))
+	}
 	if len(about.Roles) > 0 {
 		s.size = len(about.Roles.Nodes())
 	}
 
 	// A target states its failover time only roughly, and not at all if it is a few seconds.
 	untilFailover := max(s.failover*3/2, about.Recommended.Duration) + pacing.Observation
-	powerLoss := powerLossOf(about, test.Runtime)
 	switch {
 	case about.Application != nil:
-		s.addForApplication(about, powerLoss, untilFailover)
+		s.addForApplication(about, test.Runtime, untilFailover)
 	case s.size == 1:
-		s.add(briefOutage, powerLoss(AllNodes))
+		s.add(briefOutage, s.powerLoss(AllNodes))
 		s.add(pacing.Observation, Pause(One))
 		s.add(briefOutage, Kill(One))
 	default:
-		s.addForCluster(about, powerLoss, untilFailover)
+		s.addForCluster(about, untilFailover)
 	}
 	return s
 }
@@ -67,17 +74,17 @@ func NewStandard(test harness.Test) Standard {
 // partitionBudget is for the partitions of the leader. Whether one finds a bug depends on the requests in flight, so quick ones are repeated.
 const partitionBudget = 18 * time.Second
 
-func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) harness.Fault, untilFailover time.Duration) {
+func (s *Standard) addForCluster(about harness.About, untilFailover time.Duration) {
 	served, others := servedRole(about.Roles, s.size)
 	leader := served.targets(LeaderOrOne)
 	if about.ManualRecovery == "" {
-		s.add(briefOutage, powerLoss(AllNodes))
+		s.add(briefOutage, s.powerLoss(AllNodes))
 		s.add(untilFailover, Partition(Shape(leader)))
-		s.add(briefOutage, powerLoss(leader))
+		s.add(briefOutage, s.powerLoss(leader))
 	} else {
 		// The nodes take turns. No request reveals the one that bootstraps the cluster, whose restart differs from the others'.
 		for range s.size {
-			s.add(briefOutage, powerLoss(One))
+			s.add(briefOutage, s.powerLoss(One))
 		}
 		s.add(untilFailover, Partition(Shape(leader)))
 	}
@@ -102,6 +109,10 @@ func (s *Standard) addForCluster(about harness.About, powerLoss func(Targets) ha
 		s.add(limit, Partition(Shape(member)), Pause(member))
 		s.add(briefOutage, Kill(member))
 	}
+
+	for _, g := range append([]group{served}, others...) {
+		s.addRollingRestart(g)
+	}
 }
 
 // addInTurn gives every node of a role each fault. One of them may be the primary that the served role depends on, as a database is for an
@@ -116,12 +127,31 @@ func (s *Standard) addInTurn(role group, untilFailover time.Duration) {
 	}
 }
 
-// powerLossOf returns [Unplug], or else [Kill] if the runtime lacks that.
-func powerLossOf(about harness.About, runtime string) func(Targets) harness.Fault {
-	if about.Prototype != nil && CheckPrototype(Unplug(AllNodes), about.Prototype(runtime)) != nil {
-		return Kill
+// addRollingRestart stops and restarts each node of a group. Because strikes are paced, a node is ready before the next one is stopped.
+func (s *Standard) addRollingRestart(g group) {
+	if g.size == 1 {
+		s.addExtra(briefOutage, Stop(g.member()))
+		return
 	}
-	return Unplug
+	for range g.size {
+		s.addExtra(briefOutage, Roll(g.targets(One)))
+	}
+}
+
+// powerLoss returns [Unplug], or else [Kill] if the runtime lacks that.
+func (s Standard) powerLoss(targets Targets) harness.Fault {
+	return s.ifSupported(Unplug(targets), Kill(targets))
+}
+
+func (s Standard) ifSupported(fault, otherwise harness.Fault) harness.Fault {
+	if !s.maySupport(fault) {
+		return otherwise
+	}
+	return fault
+}
+
+func (s Standard) maySupport(fault harness.Fault) bool {
+	return s.prototype == nil || CheckPrototype(fault, *s.prototype) == nil
 }
 
 // afterOthers returns what to inject for a fault that is not the first of its run. A power loss that the target's promises exclude becomes
@@ -141,6 +171,28 @@ func (s *Standard) add(limit time.Duration, faults ...harness.Fault) {
 	for _, fault := range faults {
 		s.round = append(s.round, step{fault: fault, limit: limit, expected: min(limit, s.failover+pacing.Observation)})
 	}
+}
+
+// addExtra adds a fault unless the runtime is known to lack it, or the target's promises exclude it.
+func (s *Standard) addExtra(limit time.Duration, fault harness.Fault) {
+	if s.maySupport(fault) && !isExcluded(fault, s.exclusions) {
+		s.round = append(s.round, step{fault: fault, limit: limit, expected: limit, isExtra: true})
+	}
+}
+
+// withoutExtras returns the round for a short time limit.
+func (s Standard) withoutExtras() Standard {
+	var round []step
+	for _, step := range s.round {
+		switch {
+		case step.standIn != nil:
+			round = append(round, *step.standIn)
+		case !step.isExtra:
+			round = append(round, step)
+		}
+	}
+	s.round = round
+	return s
 }
 
 // group is a role, or all nodes if it has no name.
@@ -177,8 +229,9 @@ func servedRole(roles harness.Roles, size int) (served group, others []group) {
 	return served, others
 }
 
-// Faults returns the faults of one round, for a nemesis that chooses their order and times.
+// Faults returns the faults of the round for a short time limit, for a nemesis that chooses their order and times.
 func (s Standard) Faults() []harness.Fault {
+	s = s.withoutExtras()
 	faults := make([]harness.Fault, len(s.round))
 	for i, step := range s.round {
 		faults[i] = s.afterOthers(step.fault)
@@ -192,12 +245,16 @@ func (s Standard) ExpectedTime() time.Duration {
 	for _, step := range s.round {
 		total += step.expected + pacing.Rest(s.failover)
 		switch step.fault.(type) {
-		case kill, unplug:
+		case kill, unplug, stop, roll:
 			total += max(s.startup, time.Second)
 		}
 	}
 	return total.Round(5 * time.Second)
 }
+
+// ShortestTime is [Standard.ExpectedTime] for the round of a short time limit. That round has no rolling restart, no new address, no
+// [Disconnect], and no outage longer than a failover needs.
+func (s Standard) ShortestTime() time.Duration { return s.withoutExtras().ExpectedTime() }
 
 // TimeLimit returns the default time limit. With this limit, the load ends after one round, however long the recoveries take.
 func (s Standard) TimeLimit() time.Duration {
@@ -209,16 +266,22 @@ func (s Standard) TimeLimit() time.Duration {
 	return total
 }
 
-// Plan returns one round if span is [Standard.TimeLimit]. Otherwise it returns enough rounds to fill the span, and shortens the faults if
-// one round is not expected to fit. A span beyond that limit also has partitions of random shapes between the rounds.
+// Plan returns one round if span is [Standard.TimeLimit]. Otherwise it returns enough rounds to fill the span. If one round is not
+// expected to fit, it takes that of [Standard.ShortestTime], and shortens its faults as needed. A span beyond the default time limit also
+// has partitions of random shapes between the rounds.
 func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
+	isOneRound := span == s.TimeLimit()
+	hasSpareTime := span > s.TimeLimit()
+	if span < s.ExpectedTime() {
+		s = s.withoutExtras()
+	}
 	scale := 1.0
 	if expected := s.ExpectedTime(); span < expected {
 		scale = span.Seconds() / expected.Seconds() / 2 // the other half is for the recoveries, which cannot be shortened
 	}
 
 	round := s.round
-	if span > s.TimeLimit() && s.size > 1 {
+	if hasSpareTime && s.size > 1 {
 		round = append(slices.Clone(round), step{fault: Partition(Mixed), limit: sideFaultLimit})
 	}
 
@@ -235,10 +298,11 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 				step.limit += time.Duration(rng.Int64N(int64(step.jitter)))
 			}
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
-			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: fault, Paced: true, Optional: needsSpecialDisk})
+			isOptional := needsSpecialDisk || step.isExtra
+			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional})
 			earliest += min(limit, pacing.Observation) + pacing.Rest(s.failover)
 		}
-		if span == s.TimeLimit() {
+		if isOneRound {
 			break
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -21,13 +22,21 @@ func (s stop) Name() string { return "stop:" + string(s.targets) }
 
 func (stop) requirement() requirement { return nodeRequirement[harness.Stopper](nil) }
 
-func (s stop) Supports(cluster harness.Cluster) error {
+func (s stop) Supports(cluster harness.Cluster) error { return s.supportsAs(s.Name(), cluster) }
+
+func (s stop) supportsAs(fault string, cluster harness.Cluster) error {
 	return cmp.Or(
-		checkRequirement(s, cluster),
-		needNodes[harness.Killer](s.Name(), cluster),
-		s.targets.supports(s.Name(), cluster),
+		s.requirement().checkCluster(fault, cluster),
+		needNodes[harness.Killer](fault, cluster),
+		s.targets.supports(fault, cluster),
 	)
 }
+
+// InjectionTimeout leaves a service the grace period of its Compose file.
+func (stop) InjectionTimeout() time.Duration { return longestGracePeriod }
+
+// longestGracePeriod is far above the periods that projects commonly set. A service that ignores its stop signal for longer fails the run.
+const longestGracePeriod = 15 * time.Minute
 
 func (s stop) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 	chosen, err := s.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))

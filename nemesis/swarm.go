@@ -16,7 +16,7 @@ const SwarmName = faultname.Swarm
 // they last, and what they wait for. So one run differs from the next in kind, not only in its times, and many of them reach
 // places that no single nemesis does. A fault that the cluster cannot have is skipped.
 func Swarm() []harness.Nemesis {
-	return []harness.Nemesis{swarm{}, swarm{mayRest: true}, swarm{mayRest: true}}
+	return []harness.Nemesis{swarm{}, swarm{mayRest: true}, swarm{mayRest: true}, maintenanceLane{}}
 }
 
 // swarm is a lane of [Swarm].

@@ -3,10 +3,12 @@ package nemesis
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -16,17 +18,52 @@ import (
 // detail says how much was forgotten, which is nothing if the system had synced it all.
 //
 // One node alone mostly loses what others still have, so unplug:all is the test.
-func Unplug(targets Targets) harness.Fault { return unplug{targets} }
+func Unplug(targets Targets) harness.Fault { return unplug{targets: targets} }
 
-type unplug struct{ targets Targets }
+// freezeAndUnplug is [Unplug] for a machine that hangs and is then reset. Its kernel acknowledges requests that the server never reads, so
+// their senders have nothing to retransmit, and only a timeout of their own ends their wait.
+func freezeAndUnplug(targets Targets) harness.Fault {
+	return unplug{targets: targets, freezesFirst: true}
+}
 
-func (u unplug) Name() string { return "unplug:" + string(u.targets) }
+// freezeTime lets the requests of a service that polls once a second arrive.
+const freezeTime = 2 * time.Second
+
+const frozenArgument = "frozen"
+
+type unplug struct {
+	targets      Targets
+	freezesFirst bool
+}
+
+// parseUnplug reads TARGETS or TARGETS:frozen.
+func parseUnplug(arg string) (harness.Fault, error) {
+	parseFrozen := func(text string) (bool, error) {
+		if text != frozenArgument {
+			return false, fmt.Errorf("unexpected argument %q: expected %s, or call sites such as @any", text, frozenArgument)
+		}
+		return true, nil
+	}
+	return onAmount(func(t Targets, isFrozen bool) harness.Fault { return unplug{t, isFrozen} }, parseFrozen)(arg)
+}
+
+func (u unplug) Name() string {
+	if u.freezesFirst {
+		return "unplug:" + string(u.targets) + ":" + frozenArgument
+	}
+	return "unplug:" + string(u.targets)
+}
 
 func (u unplug) Prepare(env *harness.Env) { env.DisksForget = true }
 
 func (unplug) requirement() requirement { return nodeRequirement(harness.DiskForgetter.CanForget) }
 
 func (u unplug) Supports(cluster harness.Cluster) error {
+	if u.freezesFirst {
+		if err := supportsPausing(u.Name(), cluster); err != nil {
+			return err
+		}
+	}
 	return cmp.Or(
 		needNodes[harness.Killer](u.Name(), cluster),
 		checkRequirement(u, u.targets.scope(cluster)),
@@ -39,7 +76,11 @@ func (u unplug) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.R
 }
 
 func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
-	killed, err := kill(u).strike(ctx, cluster, rng, at, powerOff)
+	end := powerOff
+	if u.freezesFirst {
+		end = freezeAndPowerOff
+	}
+	killed, err := kill{u.targets}.strike(ctx, cluster, rng, at, end)
 	if err != nil {
 		return harness.Injection{}, err
 	}
@@ -57,6 +98,9 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 	}
 
 	detail := fmt.Sprintf("lost power, which discarded %s of unsynced writes", harness.Size(lost.Load()))
+	if u.freezesFirst {
+		detail = "froze for " + harness.HowLong(freezeTime) + " and " + detail
+	}
 	if entries := lostEntries(killed); entries > 0 {
 		detail += " and " + harness.Counted(entries, "directory change")
 	}
@@ -73,6 +117,15 @@ func powerOff(ctx context.Context, n harness.Node) error {
 		return power.PowerOff(ctx)
 	}
 	return killNode(ctx, n)
+}
+
+// freezeAndPowerOff cuts the power even if the pause has failed, because nothing would resume a node that it has left frozen.
+func freezeAndPowerOff(ctx context.Context, n harness.Node) error {
+	err := n.(harness.Pauser).Pause(ctx)
+	if err == nil {
+		harness.Wait(ctx, freezeTime)
+	}
+	return errors.Join(err, powerOff(ctx, n))
 }
 
 // mayHaveLostChanges does not go by the bytes that Forget has counted, because a disk can also lose a rename or a truncation.

@@ -30,7 +30,7 @@ func (p Plan) standardLane(test harness.Test) harness.Nemesis {
 
 // hasTimeFor reports whether a plan's time limit is expected to fit a round of the standard faults.
 func (p Plan) hasTimeFor(standard nemesis.Standard) bool {
-	return p.TimeLimit == 0 || p.TimeLimit >= standard.ExpectedTime()
+	return p.TimeLimit == 0 || p.TimeLimit >= standard.ShortestTime()
 }
 
 // isProject reports whether a plan is that of a Compose project whose members are known.

@@ -42,9 +42,15 @@ type Setback struct {
 }
 
 // IsHarmless reports whether the application has recovered in the end, and was never unable to serve a request. A cold cache or a rate
-// limit can do that.
+// limit can do that. So is a recovery that [Setback.FollowsBackoff].
 func (s Setback) IsHarmless() bool {
-	return s.Recovered > 0 && !slices.ContainsFunc(slices.Concat(s.Differences, s.Own), recovery.Difference.IsOutage)
+	return s.FollowsBackoff() || s.Recovered > 0 && !slices.ContainsFunc(slices.Concat(s.Differences, s.Own), recovery.Difference.IsOutage)
+}
+
+// FollowsBackoff reports whether the recovery took no longer than the outage that capsize had chosen. A client that doubles the delay
+// between its attempts can wait that long.
+func (s Setback) FollowsBackoff() bool {
+	return s.Recovered > 0 && s.After.Paced && s.Recovered-s.From <= s.After.End-s.After.Start
 }
 
 func underLoadOf(rec Record) UnderLoad {

@@ -68,7 +68,8 @@ var failureUnderLoad = &Rule{
 		"geo-east and geo-west do, or one that was idle and whose own fault brings them back. A difference in a call must affect a "+
 		"further %s of its requests, and be significant (Fisher's exact test, p < %g). Any difference must last throughout the second "+
 		"half of the wait, or the last %s of a longer one, and must not occur in the control. If it ends late, it is a violation only if "+
-		"requests failed. Without a control, the evidence is too weak for rejections such as 409 and 429, for added fields, for missing "+
+		"requests failed, and if it also took longer than a standard fault had lasted, which exponential backoff can explain. "+
+		"Without a control, the evidence is too weak for rejections such as 409 and 429, for added fields, for missing "+
 		"nested fields and for traffic, which can all change with the application's data. It is also too weak if the requests never "+
 		"worked before, or if the application does not sustain the load without a fault either.",
 		recovery.SlowFactor, prose.HowLong(recovery.SlowMargin), recovery.TrafficFactor, prose.Percent(recovery.LargeShare),
@@ -118,6 +119,9 @@ func noteSlowRecoveries(p *Pass, setbacks []facts.Setback) {
 
 		text := fmt.Sprintf("the recovery was complete only %s: after %s, %s", first.HowLate(first.Recovered),
 			prose.HowLong(first.Observed.Length()), facts.Symptom(d, p.Info.OpTimeout))
+		if first.FollowsBackoff() {
+			text += "; exponential backoff can explain that after so long an outage"
+		}
 		if repeats := len(setbacks) - len(others) - 1; repeats > 0 {
 			text += "; that happened again after " + prose.Counted(repeats, "later fault")
 		}
