@@ -219,6 +219,8 @@ type Env struct {
 	DisksDamaged bool
 	// ClocksShift is set if a fault is going to shift clocks: see [ClockShifter].
 	ClocksShift bool
+	// NodesMove is set if a fault is going to give nodes other addresses. Names then resolve with a short TTL.
+	NodesMove bool
 	// Progress reports what Start is doing, such as "pulling redis:7.4 (3 of 7 layers)". It may be nil.
 	Progress func(string)
 	// Event reports what happens to the nodes: which one leads, when a process starts or ends, and anything else that

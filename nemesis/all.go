@@ -72,6 +72,8 @@ func declarations() []declaration {
 			[]string{"stop", "stop:minority", "stop:leader", "stop:all", "stop:n3"}, orProcess(Stop), takesArgument | takesProcess},
 		{"roll", "one step of a rolling restart: shut down the node whose turn it is gracefully, then restart it",
 			[]string{"roll", "roll:minority"}, onTargets(Roll), refusesRegions},
+		{"move", "kill nodes, then restart them at other IP addresses; their names do not resolve in between",
+			[]string{"move", "move:minority", "move:leader", "move:all", "move:n3"}, onTargets(Move), 0},
 		{"wipe", "kill nodes and erase their disks; wiping a majority loses acknowledged writes",
 			[]string{"wipe", "wipe:leader", "wipe:majority", "wipe:n3"}, onTargets(Wipe), refusesRegions},
 		{"unplug", "simulate a power loss: kill nodes and discard their unsynced writes; frozen first lets requests arrive at a frozen node",

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
+	"github.com/capsize-dev/capsize/internal/contract/relocation"
 )
 
 // lacks says, for each optional interface that faults use, what a cluster without it cannot do and where that works.
@@ -26,6 +27,7 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes +
 		", or, for CPU only, " + simulatedServer,
 	reflect.TypeFor[harness.ClockShifter]():   "its clocks cannot be skewed; " + worksWhenIsolated,
+	reflect.TypeFor[relocation.Node]():        "its nodes have no IP addresses of their own that could change; " + worksOnLinuxNodes + ", or " + simulatedServer,
 	reflect.TypeFor[harness.Divisible]():      "its nodes have no separate processes; " + worksOnLinuxNodes,
 	reflect.TypeFor[harness.Staller]():        "its goroutines cannot be stalled; this fault needs " + simulatedServer,
 	reflect.TypeFor[harness.Breakpointer]():   "its nodes cannot be stopped at a call site; this fault needs " + simulatedServer,

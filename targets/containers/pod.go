@@ -123,7 +123,7 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
 				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
 			}
-			host.ReadonlyRootfs = true
+			host.ReadonlyRootfs = !d.Env.NodesMove // the agent then rewrites /etc/hosts, which the processes share
 			host.LogConfig = boundedLog()
 			if d.backoffCanBeLimited() {
 				host.Sysctls = maps.Clone(shortBackoff)

@@ -28,7 +28,8 @@ type deployment struct {
 	damaged     sync.Map          // has the names of the nodes with damaged files
 	panicked    sync.Map          // has the ids of the processes whose exit was reported with a failure from their log
 
-	quoted quotedFailures
+	quoted      quotedFailures
+	relocations relocations
 
 	mu       sync.Mutex // guards versions
 	versions map[string]string
@@ -127,7 +128,7 @@ func (d *deployment) deploy(ctx context.Context, job Job) error {
 		makeNodes, start = d.makeProjectNodes, d.startProject
 	}
 	d.env.Progress("preparing " + harness.Counted(len(d.everyNode()), "node"))
-	return inOrder(ctx, makeNodes, d.connectInjectors, start, d.syncDisks, d.syncSharedDisk, d.prepareClocks, d.surveyAtStart)
+	return inOrder(ctx, makeNodes, d.connectInjectors, d.prepareMoves, start, d.syncDisks, d.syncSharedDisk, d.prepareClocks, d.surveyAtStart)
 }
 
 // inOrder calls the steps until one fails.

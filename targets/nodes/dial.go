@@ -84,7 +84,7 @@ func (n *Node) hasLostForwarder(ctx context.Context, port int) bool {
 func (n *Node) listensOn(ctx context.Context, port int) bool {
 	listeners, _ := n.Listeners(ctx) // after an error, there are none
 	return slices.ContainsFunc(listeners, func(l netip.AddrPort) bool {
-		isReachable := l.Addr().IsUnspecified() || l.Addr().Unmap() == n.place.Address
+		isReachable := l.Addr().IsUnspecified() || l.Addr().Unmap() == n.IP()
 		return isReachable && int(l.Port()) == n.innerPort(port)
 	})
 }

@@ -123,7 +123,7 @@ func (c *Cluster) couldNotJoin(ctx context.Context, id string, run time.Time, ex
 func (c *Cluster) blamesJoin(log string) bool {
 	const lines = 3
 	founder := c.nodes[0]
-	words := regexp.MustCompile(`(?i)join|\b(` + regexp.QuoteMeta(founder.name) + `|` + regexp.QuoteMeta(founder.place.Address.String()) + `)\b`)
+	words := regexp.MustCompile(`(?i)join|\b(` + regexp.QuoteMeta(founder.name) + `|` + regexp.QuoteMeta(founder.IP().String()) + `)\b`)
 	return !isFailure(log) && words.MatchString(nodelog.LastLines(log, lines))
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/injector"
 )
 
-// Node is a member of a [Cluster]: a place that keeps its address, and its processes. Its methods may be called at any
+// Node is a member of a [Cluster]: a place with an address, and its processes. Its methods may be called at any
 // time and in any order, and do nothing if the node is already in the wanted state.
 type Node struct {
 	name    string
@@ -76,11 +76,17 @@ func (n *Node) Name() string { return n.name }
 // Cluster returns the cluster that the node belongs to.
 func (n *Node) Cluster() *Cluster { return n.cluster }
 
-// Address returns the address of a client port, like 172.18.0.2:2379 or 127.0.0.1:32768. Restarts do not change it.
+// Address returns the address of a client port, like 172.18.0.2:2379 or 127.0.0.1:32768. No fault changes it.
 func (n *Node) Address(port int) string { return n.place.Addresses[port] }
 
-// IP returns the address at which the other nodes reach this one, for servers that accept no host names. Restarts do not change it.
-func (n *Node) IP() netip.Addr { return n.place.Address }
+// IP returns the address at which the other nodes reach this one, for servers that accept no host names. Only the fault move changes it,
+// so a Spec that passes it to its servers should set CannotMove.
+func (n *Node) IP() netip.Addr {
+	if m, found := n.cluster.relocations.load().Of(n.place.Address); found {
+		return m.Current
+	}
+	return n.place.Address
+}
 
 // Dial makes a client with Spec.Dial.
 func (n *Node) Dial(ctx context.Context) (harness.Client, error) {
@@ -189,7 +195,7 @@ func (n *Node) create(ctx context.Context, processes []Process) error {
 			return fmt.Errorf("cannot create process %s on %s: %w", p.Name, n.name, err)
 		}
 	}
-	return nil
+	return n.refreshNames(ctx)
 }
 
 func (n *Node) setProcess(made process) {

@@ -40,7 +40,7 @@ func (n *Node) Observe(ctx context.Context) (project.Observation, error) {
 
 // Tunnel connects to any port of a node, also to one that is not a client port. No fault between the nodes affects the connection.
 func (n *Node) Tunnel(ctx context.Context, port int) (net.Conn, error) {
-	address := netip.AddrPortFrom(n.place.Address, uint16(port))
+	address := netip.AddrPortFrom(n.IP(), uint16(port))
 	if n.place.Agent == nil {
 		return n.cluster.host.Dial(ctx, address.String())
 	}

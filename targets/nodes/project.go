@@ -77,6 +77,9 @@ func (d *deployment) fence(ctx context.Context) (err error) {
 		}
 		all = append(all, n.addresses...)
 	}
+	for _, m := range d.planMoves() {
+		all = append(all, m.Addresses[1:]...)
+	}
 	return inParallel(d.everyNode(), func(n *Node) error {
 		if err := n.place.Agent.Fence(ctx, all); err != nil {
 			return fmt.Errorf("cannot keep %s inside its cluster: %w", n.name, err)

@@ -121,7 +121,7 @@ func (c *Cluster) NameOf(host string) string {
 }
 
 func (n *Node) hasName(host string) bool {
-	if host == n.name || host == n.place.Address.String() {
+	if host == n.name || host == n.place.Address.String() || n.hasHadAddress(host) {
 		return true
 	}
 	c := n.container()

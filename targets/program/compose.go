@@ -355,6 +355,7 @@ func (np *nodePlan) projectSpec(p *project.Project, env harness.Env) nodes.Spec 
 	spec.CurrentUnderLoad = true // a protocol has to allow for the writes of the project's own applications
 	if family := np.clients.Protocol().Family; family != nil {
 		spec.CannotWipe = family.CannotWipe
+		spec.CannotMove = cmp.Or(spec.CannotMove, family.CannotMove)
 	}
 	return spec
 }

@@ -27,8 +27,10 @@ type role struct {
 	uses    []string   // the roles that those placeholders name
 	here    string     // the working directory
 	program *target
-	builtIn containers.Target // if program is nil
-	server  builtInServer     // builtIn, with its upgrade if it has one
+	// usesAddresses means that its plan has {ip}, for its own nodes or for those of another role.
+	usesAddresses bool
+	builtIn       containers.Target // if program is nil
+	server        builtInServer     // builtIn, with its upgrade if it has one
 }
 
 // builtInServer is a built-in target that can be a role.
@@ -79,6 +81,7 @@ func newRole(whole plans.Plan, given plans.Role, all harness.Roles) (role, error
 	of := newRolePlaceholders(all)
 	r.plan = of.fillPlan(p)
 	r.uses = of.used
+	r.usesAddresses = of.usedAddresses || strings.Contains(strings.Join(r.plan.Env, " "), "{ip}")
 	if of.usedAddresses && p.Runtime == harness.ContainerRuntime {
 		return r, errNoAddresses
 	}

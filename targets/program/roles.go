@@ -239,6 +239,9 @@ func (s *roleSet) Start(ctx context.Context, env harness.Env) (harness.Cluster, 
 			return nil, s.secrets.Error(nodes.RoleError{Role: r.Name, Err: err})
 		}
 		roles[i].Spec.Redact = s.secrets.RedactLog
+		if slices.ContainsFunc(s.roles, func(r role) bool { return r.usesAddresses }) {
+			roles[i].Spec.CannotMove = configuredByAddress
+		}
 	}
 
 	cluster, err := nodes.StartRoles(ctx, host, env, roles)

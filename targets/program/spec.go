@@ -96,6 +96,9 @@ func (np *nodePlan) specWith(server func(nodes.Member, named) nodes.Process, fil
 	})
 	spec.Shown = files.files
 	spec.Redact = np.secrets.RedactLog
+	if np.usesAddresses() {
+		spec.CannotMove = configuredByAddress
+	}
 	spec.Processes = func(m nodes.Member) []nodes.Process {
 		if len(np.plan.Client) == 0 {
 			return []nodes.Process{server(m, files)}
@@ -103,6 +106,13 @@ func (np *nodePlan) specWith(server func(nodes.Member, named) nodes.Process, fil
 		return []nodes.Process{server(m, files), np.spawner(m, files, client)}
 	}
 	return spec
+}
+
+// configuredByAddress is nodes.Spec.CannotMove for a plan that has {ip}.
+const configuredByAddress = "the plan configures the nodes by address, with {ip}; use {name} instead"
+
+func (np *nodePlan) usesAddresses() bool {
+	return strings.Contains(strings.Join(append(np.texts(), np.plan.Formed), " "), "{ip}")
 }
 
 // spawner returns the process that starts a user's clients. built is the result of the client's build, if it needed one.

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 
 	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 )
 
 // Sockets returns where the node listens, and which machines it has connected to.
@@ -21,6 +22,12 @@ func (c *Client) Sockets(ctx context.Context) (found server.Sockets, err error) 
 // Fence keeps the node from reaching any address but those of its peers. Connections from elsewhere still work. It cannot be undone.
 func (c *Client) Fence(ctx context.Context, peers []netip.Addr) error {
 	return c.call(ctx, server.Fence, peers, nil)
+}
+
+// Relocate gives the node its current addresses, and tells it those of the others. The faults in force follow them. This client keeps
+// working. The argument's type is not part of the API.
+func (c *Client) Relocate(ctx context.Context, view resolver.View) error {
+	return c.call(ctx, server.Relocate, view, nil)
 }
 
 // Tunnel connects to one of the node's own addresses through the agent, so the port need not be published.

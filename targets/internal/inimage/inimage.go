@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 	"github.com/capsize-dev/capsize/targets/native/hub"
@@ -147,14 +146,11 @@ func (c *Cluster) layoutOf(container *project.Container, node string, p nodes.Pr
 	l := rootfs.Layout{
 		Image:      p.Root,
 		User:       cmp.Or(p.User, image.User),
-		Files:      map[string]string{"/etc/hosts": c.hostsOf(node), "/etc/hostname": c.Hostname(node) + "\n", "/etc/resolv.conf": ""},
+		Files:      c.nameFiles(node),
 		Tmpfs:      slices.Sorted(maps.Keys(container.Tmpfs)),
 		Shown:      spec.Shown,
 		WorkingDir: cmp.Or(container.WorkingDir, image.WorkingDir, "/"),
 		IsReadOnly: container.ReadOnlyRoot,
-	}
-	if spec.Project != nil {
-		l.Files["/etc/resolv.conf"] = resolver.Config(container.Resolver.Options)
 	}
 	l.Tmpfs = slices.DeleteFunc(l.Tmpfs, func(dir string) bool { return dir == hub.SharedMemory }) // every node has that
 	if name, _, _ := strings.Cut(l.User, ":"); name == "" || name == "root" || name == "0" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/native/hub"
 )
 
@@ -87,8 +88,24 @@ func prefixAround(p *project.Project, subnet project.Subnet) netip.Prefix {
 	return netip.PrefixFrom(first, hub.Network.Bits()).Masked()
 }
 
-// hostsOf returns /etc/hosts for a node that runs an image. It has the names that Docker's resolver would know.
-func (c *Cluster) hostsOf(node string) string {
+// nameFiles returns the files in which a node that runs an image finds names, by path.
+func (c *Cluster) nameFiles(node string) map[string]string {
+	files := map[string]string{resolver.HostsFile: c.hostsOf(node, c.job.Names), "/etc/hostname": c.Hostname(node) + "\n", "/etc/resolv.conf": ""}
+	if c.job.Spec.Project == nil {
+		return files
+	}
+
+	files["/etc/resolv.conf"] = resolver.Config(c.container(node).Resolver.Options)
+	if c.job.Env.NodesMove {
+		files[resolver.ZoneFile] = files[resolver.HostsFile]
+		files[resolver.HostsFile] = c.hostsOf(node, nil)
+	}
+	return files
+}
+
+// hostsOf returns a hosts file for a node that runs an image. It has the node's own entries, and the names by which Docker's resolver would
+// know some nodes.
+func (c *Cluster) hostsOf(node string, others []string) string {
 	own := c.container(node)
 	lines := []string{"127.0.0.1 localhost"}
 	listed := map[string][]string{} // by node
@@ -116,7 +133,7 @@ func (c *Cluster) hostsOf(node string) string {
 		add(node, c.Hostname(node))
 	}
 
-	for _, other := range c.job.Names {
+	for _, other := range others {
 		aliases, derived := c.namesOf(other, own)
 		add(other, aliases...)
 		for _, name := range derived { // musl reads only the beginning of a long line

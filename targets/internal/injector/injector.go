@@ -4,11 +4,13 @@ package injector
 
 import (
 	"context"
+	"net/netip"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 )
 
@@ -77,4 +79,8 @@ type SimulatedFaults interface {
 type Simulator interface {
 	Network() Network
 	Machine(node string) (Machine, SimulatedFaults)
+	// Relocate gives the node of the view its current address, and tells it those of the others.
+	Relocate(ctx context.Context, view resolver.View) error
+	// AddressOf returns the address that a node has now.
+	AddressOf(node string) netip.Addr
 }

@@ -33,8 +33,9 @@ type Family struct {
 	SharesAdmin bool
 	// JoinTime is how long a server with the vendor's timeouts may need to join a new cluster, if they can only join one after another.
 	JoinTime time.Duration
-	// CannotWipe and Harmless are as in nodes.Spec.
+	// CannotWipe, CannotMove and Harmless are as in nodes.Spec.
 	CannotWipe string
+	CannotMove string
 	Harmless   []string
 	// Login returns the login that the configuration of a server implies, or the zero value.
 	Login func(Launch) Login

@@ -1,5 +1,6 @@
 // Package resolver is a DNS server for the names in a hosts file. Outside containers it takes the place of Docker's, which proxies such as
-// nginx and HAProxy query directly. It never forwards a query.
+// nginx and HAProxy query directly. It never forwards a query. If nodes move, the package also updates hosts files, and corrects the
+// responses of Docker's server.
 //
 // This package is compiled into cmd/capsize-node.
 package resolver
@@ -28,11 +29,33 @@ const Port = 53
 // HostsFile has the names that a node can resolve.
 const HostsFile = "/etc/hosts"
 
-// ttlSeconds is Docker's.
-const ttlSeconds = 600
+// ZoneFile has the format of a hosts file, but only the DNS server reads it. It exists in a project whose nodes may move. As in Docker,
+// the other nodes are then missing from HostsFile, which some resolvers read only once.
+const ZoneFile = "/etc/hosts.dns"
 
-// Start serves at an address for as long as the process runs. It calls hosts for each query.
-func Start(at netip.Addr, hosts func() []byte) error {
+const (
+	dockerTTLSeconds = 600
+	// shortTTLSeconds replaces Docker's TTL if nodes may move. A cache that honours it expires well within the time for recovery.
+	shortTTLSeconds = 5
+)
+
+// Zone is what the server knows. The zero value has no names.
+type Zone struct {
+	hosts []byte
+	ttl   uint32
+}
+
+// ReadZone returns the zone of a node, whose files read returns by their paths.
+func ReadZone(read func(name string) ([]byte, error)) Zone {
+	if zone, err := read(ZoneFile); err == nil {
+		return Zone{zone, shortTTLSeconds}
+	}
+	hosts, _ := read(HostsFile) // without it, no name exists
+	return Zone{hosts, dockerTTLSeconds}
+}
+
+// Start serves at an address for as long as the process runs. It calls zone for each query.
+func Start(at netip.Addr, zone func() Zone) error {
 	conn, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(netip.AddrPortFrom(at, Port)))
 	if err != nil {
 		return err
@@ -44,7 +67,7 @@ func Start(at netip.Addr, hosts func() []byte) error {
 			if err != nil {
 				return
 			}
-			if response, err := Respond(hosts(), query[:n]); err == nil {
+			if response, err := zone().Respond(query[:n]); err == nil {
 				_, _ = conn.WriteToUDP(response, from) // a lost response only delays the lookup
 			}
 		}
@@ -53,7 +76,7 @@ func Start(at netip.Addr, hosts func() []byte) error {
 }
 
 // Respond returns the response to a query, or an error if the query is malformed.
-func Respond(hosts, query []byte) ([]byte, error) {
+func (z Zone) Respond(query []byte) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(query)
 	if err != nil {
@@ -70,12 +93,12 @@ func Respond(hosts, query []byte) ([]byte, error) {
 	}
 
 	// A name that lacks only the requested type is no error. nginx would otherwise discard the addresses of the other type.
-	records := recordsOf(string(hosts), strings.TrimSuffix(question.Name.String(), "."))
+	records := recordsOf(string(z.hosts), strings.TrimSuffix(question.Name.String(), "."))
 	if len(records) == 0 {
 		response.RCode = dnsmessage.RCodeNameError
 	}
 	for _, body := range records[question.Type] {
-		about := dnsmessage.ResourceHeader{Name: question.Name, Class: dnsmessage.ClassINET, TTL: ttlSeconds}
+		about := dnsmessage.ResourceHeader{Name: question.Name, Class: dnsmessage.ClassINET, TTL: z.ttl}
 		response.Answers = append(response.Answers, dnsmessage.Resource{Header: about, Body: body})
 	}
 	return response.Pack()

@@ -24,11 +24,11 @@ func TestResponsesFollowTheHostsFile(t *testing.T) {
 		question := dnsmessage.Question{Name: dnsmessage.MustNewName(c.name), Type: c.kind, Class: dnsmessage.ClassINET}
 		m := dnsmessage.Message{Header: dnsmessage.Header{ID: 7}, Questions: []dnsmessage.Question{question}}
 		query, _ := m.Pack()
-		response, err := Respond([]byte(hosts), query)
+		response, err := Zone{hosts: []byte(hosts)}.Respond(query)
 		if err != nil || m.Unpack(response) != nil || m.ID != 7 || !m.Response || describe(m) != c.want {
 			t.Errorf("%s %s: got %q with the header %+v and the error %v, want %q", c.kind, c.name, describe(m), m.Header, err, c.want)
 		}
-		if _, err := Respond([]byte(hosts), query[:len(query)-1]); err == nil {
+		if _, err := (Zone{hosts: []byte(hosts)}).Respond(query[:len(query)-1]); err == nil {
 			t.Errorf("%s %s: a truncated query got a response", c.kind, c.name)
 		}
 	}

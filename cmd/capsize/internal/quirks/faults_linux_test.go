@@ -42,6 +42,7 @@ var exposers = []exposer{
 	{fault: "kill:n1", flaw: flawed.BuffersWrites},
 	{fault: "kill:n1", flaw: flawed.SwallowsAfterRestart},
 	{fault: "stop:n1", flaw: flawed.BadCheckpoint},
+	{fault: "move:n1", flaw: flawed.ResolvesOnce},
 	{fault: "wipe:n3", flaw: flawed.RemembersPositions},
 	{fault: "unplug:all", flaw: flawed.NeverSyncs},
 	{fault: "flip:n3", flaw: flawed.SkipsCorruptRecords},
@@ -81,10 +82,10 @@ var goRuntimes = []runtime{
 
 // unsupportedFaults has the kinds of fault that each runtime must refuse.
 var unsupportedFaults = map[string][]string{
-	"in-process": {"stall", "unplug", "flip", "truncate", "eio", "squeeze", "upgrade"},
+	"in-process": {"stall", "unplug", "flip", "truncate", "eio", "squeeze", "upgrade", "move"},
 	"local": {
 		"refuse", "clients", "stall", "stop", "wipe", "unplug", "flip", "truncate", "loss", "throttle", "fill", "hang", "eio", "squeeze", "clock",
-		"leave", "admin", "interrupt", "upgrade",
+		"leave", "admin", "interrupt", "upgrade", "move",
 	},
 	"native":     {"stall"},
 	"containers": {"stall"},

@@ -86,7 +86,7 @@ func serveLocally(ctx context.Context, args []string, ready func(address string)
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	m, err := flawed.Process(member.Node, member.Data, member.Listen, member.Peers[flawed.Primary])
+	m, err := flawed.Process(member.Node, member.Data, member.Listen, member.Peers[flawed.Primary], flawed.Flaw(flags.Arg(0)))
 	if err != nil {
 		return err
 	}

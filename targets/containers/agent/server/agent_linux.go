@@ -93,12 +93,7 @@ func (a *agent) configure(c Config) error {
 	c.ClientPorts = slices.DeleteFunc(slices.Clone(c.ClientPorts), func(port int) bool {
 		return port == a.port // a cut of this port would keep out the command that heals it
 	})
-	a.config, a.state, a.links = c, State{}, nil
-	for i, name := range slices.Sorted(maps.Keys(c.Peers)) {
-		for _, address := range c.addresses(name) {
-			a.links = append(a.links, link{name: name, address: address, queue: uint16(firstQueue + i)})
-		}
-	}
+	a.config, a.state, a.links = c, State{}, c.links()
 	if a.table != nil {
 		if err := a.prepare(); err != nil {
 			return err
@@ -106,6 +101,16 @@ func (a *agent) configure(c Config) error {
 	}
 	a.prober.configure(a.links)
 	return nil
+}
+
+// links returns a link for every address of every peer.
+func (c Config) links() (all []link) {
+	for i, name := range slices.Sorted(maps.Keys(c.Peers)) {
+		for _, address := range c.addresses(name) {
+			all = append(all, link{name: name, address: address, queue: uint16(firstQueue + i)})
+		}
+	}
+	return all
 }
 
 // addresses returns every address of a peer, each once.

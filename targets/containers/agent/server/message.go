@@ -32,6 +32,7 @@ const (
 	WaitsByClock      = "waits by clock"
 	ListSockets       = "list sockets"
 	Fence             = "fence"
+	Relocate          = "relocate"
 	Tunnel            = "tunnel" // its connection stays open after the answer
 )
 

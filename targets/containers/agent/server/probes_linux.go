@@ -36,7 +36,7 @@ func startProber() (*prober, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for probes from other agents: %w", err)
 	}
-	p := &prober{udp: udp}
+	p := &prober{udp: udp, nonces: map[string][]uint64{}}
 	p.running.Go(p.receive)
 	return p, nil
 }
@@ -47,9 +47,17 @@ func (p *prober) close() {
 }
 
 func (p *prober) configure(links []link) {
+	p.follow(links)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.peers, p.nonces = map[netip.Addr]string{}, map[string][]uint64{}
+	p.nonces = map[string][]uint64{}
+}
+
+// follow replaces the addresses of the peers, and keeps what has arrived from them.
+func (p *prober) follow(links []link) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.peers = map[netip.Addr]string{}
 	for _, l := range links {
 		p.peers[l.address] = l.name
 	}

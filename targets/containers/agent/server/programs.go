@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 )
 
@@ -47,6 +48,9 @@ type Machine struct {
 	Launch func(command, variables []string) *exec.Cmd
 	// MountImage is called when a program that has an Image is made.
 	MountImage func(Image) error
+	// UpdateNames writes the current addresses to the node's hosts files. If it is nil, the node's names are those of a Docker container.
+	// Its type is not part of the API.
+	UpdateNames func(resolver.View) error
 	// Disk is nil unless the disk of the node can forget what was not synced.
 	Disk interface {
 		Sync() error

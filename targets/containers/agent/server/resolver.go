@@ -12,5 +12,5 @@ var Resolver = netip.AddrFrom4([4]byte{127, 0, 0, 53})
 
 // startResolver serves at [Resolver] for as long as the process runs.
 func startResolver() error {
-	return resolver.Start(Resolver, func() []byte { return nil })
+	return resolver.Start(Resolver, func() resolver.Zone { return resolver.Zone{} })
 }

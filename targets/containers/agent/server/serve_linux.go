@@ -19,6 +19,7 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
 	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
+	"github.com/capsize-dev/capsize/targets/internal/resolver"
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 	"github.com/capsize-dev/capsize/targets/internal/survey"
 	"github.com/capsize-dev/capsize/targets/native/disk"
@@ -67,6 +68,8 @@ func ServeMachine(ctx context.Context, listen, token string, m Machine, ready fu
 	}
 	defer a.close()
 	commands := a.commands()
+	moves := &mover{agent: a, updateNames: m.UpdateNames}
+	commands[Relocate] = does(func(_ context.Context, view resolver.View) (any, error) { return nil, moves.relocate(view) })
 	if m.Launch != nil {
 		maps.Copy(commands, newPrograms(m).commands())
 	}

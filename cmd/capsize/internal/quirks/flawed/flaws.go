@@ -18,6 +18,7 @@ const (
 	PromotesItself     Flaw = "promotes-itself"      // it becomes a second primary after a failed heartbeat
 	ReconnectsOnce     Flaw = "reconnects-once"      // it stops following after its second outage
 	NeverResubscribes  Flaw = "never-resubscribes"   // it stops following when a long-lived connection breaks
+	ResolvesOnce       Flaw = "resolves-once"        // it keeps the address that the primary had at its first connection
 	ExpiresWithClients Flaw = "expires-with-clients" // it stops following when the sessions of its clients expire
 	BlamesThePrimary   Flaw = "blames-the-primary"   // it promotes itself after a long silence, even if it was the one that stalled
 )

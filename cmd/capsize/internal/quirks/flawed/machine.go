@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,7 +31,7 @@ type File interface {
 }
 
 // Process returns the machine of a node that is a process, with its journal in dir.
-func Process(name, dir, listenAddress, primaryAddress string) (Machine, error) {
+func Process(name, dir, listenAddress, primaryAddress string, flaw Flaw) (Machine, error) {
 	journal, err := os.OpenFile(filepath.Join(dir, "journal"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return Machine{}, err
@@ -44,8 +45,17 @@ func Process(name, dir, listenAddress, primaryAddress string) (Machine, error) {
 	}
 
 	listener, err := net.Listen("tcp", listenAddress)
-	dial := func(ctx context.Context) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "tcp", primaryAddress)
+	return Machine{Name: name, Listener: listener, DialPrimary: dialer(primaryAddress, flaw), Journal: journal, WallClock: time.Now}, err
+}
+
+func dialer(address string, flaw Flaw) func(context.Context) (net.Conn, error) {
+	var target atomic.Pointer[string]
+	target.Store(&address)
+	return func(ctx context.Context) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", *target.Load())
+		if err == nil && flaw == ResolvesOnce {
+			target.Store(new(conn.RemoteAddr().String()))
+		}
+		return conn, err
 	}
-	return Machine{Name: name, Listener: listener, DialPrimary: dial, Journal: journal, WallClock: time.Now}, err
 }

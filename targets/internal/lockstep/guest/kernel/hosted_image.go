@@ -88,8 +88,8 @@ func (s *socket) queryResolver(query []byte, to address) bool {
 	if host.Image == nil || to != (address{ip: ipFromBytes(resolver.Docker.As4()), port: resolver.Port}) {
 		return false
 	}
-	hosts, _ := rootfs.ReadFile("", resolver.HostsFile) // without it, no name exists
-	if response, err := resolver.Respond(hosts, query); err == nil {
+	zone := resolver.ReadZone(func(name string) ([]byte, error) { return rootfs.ReadFile("", name) })
+	if response, err := zone.Respond(query); err == nil {
 		s.deliverDatagram(response, to)
 	}
 	return true

@@ -15,7 +15,7 @@ import (
 
 func main() {
 	ctx, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-	m, err := flawed.Process(os.Args[2], ".", flawed.Port, flawed.Primary+flawed.Port)
+	m, err := flawed.Process(os.Args[2], ".", flawed.Port, flawed.Primary+flawed.Port, flawed.Flaw(os.Args[1]))
 	if err == nil {
 		err = flawed.Serve(ctx, m, flawed.Flaw(os.Args[1]))
 	}
