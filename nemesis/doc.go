@@ -12,7 +12,7 @@
 //   - Network partitions between nodes: [Partition], [Refuse], [Flap], [Swizzle] and [Stagger].
 //   - Degraded links between nodes: [Slow], [Loss], [Throttle] and [Reset].
 //   - Partitions between nodes and their clients: [Clients].
-//   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk.
+//   - Process faults: [Pause], [Kill] and [Stop]. [Wipe] and [Unplug] also destroy data on disk, and [Move] changes addresses.
 //   - Faults at call sites of a simulated server: [Stall] and [AtSite].
 //   - Resource faults: [Fill], [Hang] and [EIO] for the disk, and [Squeeze] for CPU and memory.
 //   - Clock skew: [Clock].

@@ -43,6 +43,11 @@ type node struct {
 	mute   error         // of ProcessInspector
 	narrow error         // of CanSqueeze, CanHangDisk, CanFailDisk and CanPause
 
+	moves      int
+	isAway     bool
+	isAnchored bool  // Depart leaves its address as it is
+	stranded   error // of Depart, which has withdrawn its name nevertheless
+
 	isSynced bool // a power loss finds nothing to discard
 }
 

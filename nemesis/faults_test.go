@@ -37,7 +37,7 @@ func (c *cluster) state() string {
 	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members)
 	for _, n := range c.nodes {
 		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead,
-			len(n.(*node).stalls), n.(*node).failing)
+			len(n.(*node).stalls), n.(*node).failing, n.(*node).isAway)
 	}
 	return text
 }

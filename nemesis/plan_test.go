@@ -97,7 +97,7 @@ func TestCatalogue(t *testing.T) {
 		names = append(names, k.Name)
 	}
 	if !slices.Equal(names, []string{
-		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "wipe", "unplug", "flip", "truncate",
+		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "move", "wipe", "unplug", "flip", "truncate",
 		"slow", "loss", "throttle", "reset", "fill", "hang", "eio", "squeeze", "clock", "leave", "admin", "interrupt", "upgrade",
 	}) {
 		t.Errorf("the kinds are %q", names)

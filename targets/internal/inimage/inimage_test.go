@@ -42,10 +42,10 @@ func TestAProjectKeepsItsAddressesAndNames(t *testing.T) {
 		t.Errorf("got the network %s, want %s", got, want)
 	}
 	want := "127.0.0.1 localhost\n10.1.2.3 legacy\n172.28.5.3 own\n172.28.5.3 app app-alias\n172.28.5.2 db db-alias\n"
-	if got := c.hostsOf("app"); got != want {
+	if got := c.hostsOf("app", c.job.Names); got != want {
 		t.Errorf("got the hosts\n%swant\n%s", got, want)
 	}
-	if got := c.hostsOf("db"); strings.Count(got, " db\n")+strings.Count(got, " db ") != 1 {
+	if got := c.hostsOf("db", c.job.Names); strings.Count(got, " db\n")+strings.Count(got, " db ") != 1 {
 		t.Errorf("the hosts of db do not have its name exactly once:\n%s", got)
 	}
 }

@@ -9,14 +9,20 @@ import (
 )
 
 // Relay returns the response to a query in a container. It passes the query to Docker's DNS server, which knows only the first address of
-// each node, and corrects the response.
-func (v View) Relay(query []byte, askDocker func(query []byte) ([]byte, error)) ([]byte, error) {
+// each node, and corrects the response. search has the domains that the container's resolver appends to a name that does not exist.
+func (v View) Relay(query []byte, search []string, askDocker func(query []byte) ([]byte, error)) ([]byte, error) {
 	var message dnsmessage.Message
 	if err := message.Unpack(query); err != nil || len(message.Questions) != 1 {
 		return askDocker(query)
 	}
 	question := message.Questions[0]
 	name, exists := v.nameInDocker(question.Name)
+	if !exists || v.isSearchForAbsentNode(question.Name, search) {
+		message.Response = true
+		message.RecursionAvailable = true
+		message.RCode = dnsmessage.RCodeNameError
+		return message.Pack()
+	}
 	message.Questions[0].Name = name
 	query, err := message.Pack()
 	if err != nil {
@@ -34,11 +40,19 @@ func (v View) Relay(query []byte, askDocker func(query []byte) ([]byte, error)) 
 	hadAnswers := len(message.Answers) > 0
 	message.Questions = []dnsmessage.Question{question}
 	message.Answers = v.translateAnswers(message.Answers, name, question.Name)
-	if !exists || hadAnswers && len(message.Answers) == 0 {
-		message.Answers = nil
+	if hadAnswers && len(message.Answers) == 0 {
 		message.RCode = dnsmessage.RCodeNameError
 	}
 	return message.Pack()
+}
+
+// isSearchForAbsentNode reports whether a name is that of a node that is away, in a search domain. Docker would pass it to the host's
+// resolver, which may know a real machine of that name.
+func (v View) isSearchForAbsentNode(name dnsmessage.Name, search []string) bool {
+	node, domain, _ := strings.Cut(strings.TrimSuffix(name.String(), "."), ".")
+	isDomain := func(other string) bool { return strings.EqualFold(domain, strings.TrimSuffix(other, ".")) }
+	isAbsent := func(m Move) bool { return m.IsAway && strings.EqualFold(m.Node, node) }
+	return domain != "" && slices.ContainsFunc(search, isDomain) && slices.ContainsFunc(v.Moves, isAbsent)
 }
 
 // nameInDocker returns the name under which Docker has the records of a name. Only the names of reverse lookups differ, and those of the

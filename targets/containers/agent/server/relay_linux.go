@@ -17,8 +17,9 @@ import (
 
 // relay receives the UDP queries for Docker's DNS server in a container, because Docker knows nothing of moves.
 type relay struct {
-	conn *net.UDPConn
-	view atomic.Pointer[resolver.View]
+	conn   *net.UDPConn
+	search []string // the domains of resolv.conf
+	view   atomic.Pointer[resolver.View]
 }
 
 // relaySource is the address from which the relay's own queries come. Only those reach Docker.
@@ -36,7 +37,7 @@ func startRelay() (*relay, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(strings.Fields(string(config)), resolver.Docker.String()) {
+	if !slices.Contains(valuesOf("nameserver", string(config)), resolver.Docker.String()) {
 		return nil, errors.New("the container engine does not serve DNS inside the containers, as Docker does")
 	}
 
@@ -44,9 +45,19 @@ func startRelay() (*relay, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &relay{conn: conn}
+	r := &relay{conn: conn, search: valuesOf("search", string(config))}
 	go r.serve()
 	return r, nil
+}
+
+// valuesOf returns the words after a keyword of resolv.conf.
+func valuesOf(keyword, config string) (values []string) {
+	for line := range strings.Lines(config) {
+		if words := strings.Fields(line); len(words) > 0 && words[0] == keyword {
+			values = append(values, words[1:]...)
+		}
+	}
+	return values
 }
 
 func (r *relay) serve() {
@@ -65,7 +76,7 @@ func (r *relay) respond(query []byte, to *net.UDPAddr) {
 	if view == nil {
 		return
 	}
-	if response, err := view.Relay(query, askDocker); err == nil {
+	if response, err := view.Relay(query, r.search, askDocker); err == nil {
 		_, _ = r.conn.WriteToUDP(response, to) // a lost response only delays the lookup
 	}
 }

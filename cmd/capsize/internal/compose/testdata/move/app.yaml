@@ -1,0 +1,1 @@
+- {at: 1s, for: 1s, fault: "move:app"}
