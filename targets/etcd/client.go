@@ -17,6 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
@@ -26,6 +27,10 @@ import (
 
 // Client is a connection to one node. It sends each request once.
 type Client struct {
+	padding.Registers
+	padding.Lists
+	padding.Logs
+
 	etcd  *clientv3.Client
 	reads []clientv3.OpOption // options of reads, except those within an append
 	lease clientv3.LeaseID    // with which it last asked for a lock
@@ -142,17 +147,18 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || len(answer.Kvs) == 0 {
 		return 0, false, revisionOf(answer), err
 	}
-	return numberOf(ctx, string(answer.Kvs[0].Value)), true, revisionOf(answer), nil
+	return numberOf(ctx, padding.Remove(ctx, answer.Kvs[0].Value)), true, revisionOf(answer), nil
 }
 
 // Write sets the value of the key.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
-	return c.put(ctx, key, decimal(value))
+	return c.put(ctx, key, padding.Number(ctx, value))
 }
 
 // CompareAndSet sets the value to new if it is old, in one transaction. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
-	return c.doIf(ctx, clientv3.Compare(clientv3.Value(key), "=", decimal(old)), clientv3.OpPut(key, decimal(new)))
+	isOld := clientv3.Compare(clientv3.Value(key), "=", padding.Number(ctx, old))
+	return c.doIf(ctx, isOld, clientv3.OpPut(key, padding.Number(ctx, new)))
 }
 
 // Append adds the element to the end of the list. It reads the list and writes it back; if the list was changed in
@@ -162,7 +168,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	if err != nil {
 		return 0, fmt.Errorf("%w: cannot read the list: %w", harness.ErrNotApplied, err)
 	}
-	list, written, err := listOf(answer)
+	list, written, err := listOf(ctx, answer)
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 	}
@@ -170,7 +176,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 	}
-	return c.doIf(ctx, clientv3.Compare(clientv3.ModRevision(key), "=", written), clientv3.OpPut(key, string(text)))
+	return c.doIf(ctx, clientv3.Compare(clientv3.ModRevision(key), "=", written), clientv3.OpPut(key, padding.Add(ctx, string(text))))
 }
 
 // List returns the list.
@@ -179,8 +185,8 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 	if err != nil {
 		return nil, 0, err
 	}
-	if elements, _, err = listOf(answer); err != nil {
-		elements = []int64{substitute.For(ctx, string(answer.Kvs[0].Value), corrupt)}
+	if elements, _, err = listOf(ctx, answer); err != nil {
+		elements = []int64{substitute.For(ctx, padding.Remove(ctx, answer.Kvs[0].Value), corrupt)}
 	}
 	return elements, revisionOf(answer), nil
 }
@@ -215,12 +221,12 @@ func numberOf(ctx context.Context, text string) int64 {
 }
 
 // listOf decodes a list. It also returns the revision at which the list was last written, or 0 if there is none.
-func listOf(answer *clientv3.GetResponse) (list []int64, written int64, err error) {
+func listOf(ctx context.Context, answer *clientv3.GetResponse) (list []int64, written int64, err error) {
 	if len(answer.Kvs) == 0 {
 		return nil, 0, nil
 	}
 	kv := answer.Kvs[0]
-	list, err = parse.List(kv.Value)
+	list, err = parse.List([]byte(padding.Remove(ctx, kv.Value)))
 	return list, kv.ModRevision, err
 }
 

@@ -14,13 +14,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
 
 // AppendRecord creates the record's key. The offset is the revision of that change.
 func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
-	return c.put(ctx, key+"/"+decimal(value), decimal(value))
+	return c.put(ctx, key+"/"+decimal(value), padding.Number(ctx, value))
 }
 
 // DeleteRecord deletes the record's key. If the key does not exist, the error wraps harness.ErrConditionFailed.
@@ -201,13 +202,14 @@ func forward(ctx context.Context, next watchResponses, key string, records *feed
 func recordValue(ctx context.Context, key string, event *mvccpb.Event) int64 {
 	name, inLog := strings.CutPrefix(string(event.GetKv().GetKey()), key+"/")
 	value, err := strconv.ParseInt(name, 10, 64)
+	stored := padding.Remove(ctx, event.GetKv().GetValue())
 	switch {
 	case !inLog || err != nil:
 		return substitute.For(ctx, name, 0)
 	case event.Type == mvccpb.Event_DELETE:
 		return -value
-	case string(event.Kv.Value) != name:
-		return substitute.For(ctx, string(event.Kv.Value), 0)
+	case stored != name:
+		return substitute.For(ctx, stored, 0)
 	}
 	return value
 }

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 )
 
 const (
@@ -33,6 +33,8 @@ type style struct {
 // Client implements workloads.LogClient, workloads.LogTransactionClient and workloads.GroupClient. Like a consumer with
 // isolation.level=read_committed, it delivers only the records of committed transactions.
 type Client struct {
+	padding.Logs
+
 	style style
 	route route
 
@@ -135,7 +137,7 @@ func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (off
 
 	request := kmsg.NewPtrProduceRequest() // the connection sets the acks and the timeout
 	request.Topics = []kmsg.ProduceRequestTopic{{
-		Topic: string(p.topic), TopicID: p.topicID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batchOf(value)}},
+		Topic: string(p.topic), TopicID: p.topicID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batchOf(encode(ctx, value))}},
 	}}
 	offset, err = offsetOf(request.RequestWith(ctx, c.connection(p.leader)))
 	if err != nil {
@@ -166,15 +168,15 @@ func offsetOf(response *kmsg.ProduceResponse, err error) (int64, error) {
 	}
 }
 
-func encode(value int64) []byte { return strconv.AppendInt(nil, value, 10) }
+func encode(ctx context.Context, value int64) []byte { return []byte(padding.Number(ctx, value)) }
 
 // batchOf encodes a record batch with one record and no producer ID.
-func batchOf(value int64) []byte {
+func batchOf(value []byte) []byte {
 	const (
 		lengthAt, lengthEnd     = 8, 12
 		checksumAt, checksumEnd = 17, 21
 	)
-	record := kmsg.Record{Value: encode(value)}
+	record := kmsg.Record{Value: value}
 	record.Length = int32(len(record.AppendTo(nil)) - 1) // a length of 0 takes one byte
 
 	now := time.Now().UnixMilli()

@@ -9,6 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 const (
@@ -66,7 +69,11 @@ func (c *Client) fetch(ctx context.Context, at *position, limit int) ([][2]int64
 	}
 	records := make([][2]int64, len(fetched))
 	for i, record := range fetched {
-		value, _ := strconv.ParseInt(string(record.Value), 10, 53) // no client writes 0 or the limits, so they are reported as phantoms
+		text := padding.Remove(ctx, record.Value)
+		value, err := strconv.ParseInt(text, 10, 53) // no client writes 0 or the limits, so they are reported as phantoms
+		if err != nil {
+			value = substitute.For(ctx, text, value)
+		}
 		records[i] = [2]int64{record.Offset, value}
 	}
 	return records, nil

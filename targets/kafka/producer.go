@@ -74,7 +74,7 @@ func (c *Client) dialForProducer(ctx context.Context, _, address string) (net.Co
 
 // produce treats every error as indeterminate, because the last error says nothing about earlier attempts.
 func produce(ctx context.Context, producer *kgo.Client, name topic, value int64) (offset int64, err error) {
-	record := &kgo.Record{Topic: string(name), Value: encode(value)}
+	record := &kgo.Record{Topic: string(name), Value: encode(ctx, value)}
 	done := make(chan error, 1)
 	producer.Produce(ctx, record, func(_ *kgo.Record, err error) { done <- err })
 

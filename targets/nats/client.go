@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -29,6 +30,10 @@ type dialer func(context.Context) (net.Conn, error)
 // Client is a connection to one node. It sends each message once. If the connection breaks, the next call opens a new
 // one.
 type Client struct {
+	padding.Registers
+	padding.Lists
+	padding.Logs
+
 	dial         dialer
 	options      []nats.Option // of each connection
 	isSecure     bool          // dial has done the TLS handshake
@@ -184,9 +189,9 @@ func getFromLeader(ctx context.Context, conn *nats.Conn, key string) (entry, err
 	return entry{body.Message.Data, body.Message.Seq}, nil
 }
 
-// put writes a key. The guards are conditions that the leader of the stream checks.
+// put writes a key, and pads its value. The guards are conditions that the leader of the stream checks.
 func (c *Client) put(ctx context.Context, key, value string, guards ...jetstream.PublishOpt) (revision int64, err error) {
-	return c.publish(ctx, &nats.Msg{Subject: subject + key, Data: []byte(value), Header: nats.Header{}}, guards...)
+	return c.publish(ctx, &nats.Msg{Subject: subject + key, Data: []byte(padding.Add(ctx, value)), Header: nats.Header{}}, guards...)
 }
 
 // publish sends a message once, and returns its sequence number in the stream.
@@ -216,7 +221,7 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || e.revision == 0 {
 		return 0, false, 0, err
 	}
-	value, err = parse.Integer(e.data)
+	value, err = parse.PaddedInteger(ctx, e.data)
 	return value, true, int64(e.revision), err
 }
 
@@ -233,8 +238,8 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 	switch {
 	case err != nil:
 		return 0, harness.NotApplied(err)
-	case was.revision == 0 || string(was.data) != decimal(old):
-		return 0, fmt.Errorf("%w: the value is %q", harness.ErrConditionFailed, was.data)
+	case was.revision == 0 || was.value(ctx) != decimal(old):
+		return 0, fmt.Errorf("%w: the value is %q", harness.ErrConditionFailed, was.value(ctx))
 	}
 	revision, err = c.putIfUnchanged(ctx, key, decimal(new), was)
 	return revision, withoutMismatch(err)
@@ -247,7 +252,7 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
-	list, err := was.list()
+	list, err := was.list(ctx)
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
@@ -261,10 +266,10 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 // List returns the list.
 func (c *Client) List(ctx context.Context, key string) (elements []int64, revision int64, err error) {
 	e, err := c.get(ctx, key)
-	if err != nil {
+	if err != nil || e.revision == 0 {
 		return nil, 0, err
 	}
-	elements, err = e.list()
+	elements, err = parse.PaddedList(ctx, e.data)
 	return elements, int64(e.revision), err
 }
 
@@ -278,12 +283,20 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 	return c.List(ctx, key)
 }
 
+// value returns the data without its padding.
+func (e entry) value(ctx context.Context) string {
+	if e.revision == 0 {
+		return ""
+	}
+	return padding.Remove(ctx, e.data)
+}
+
 // list decodes a list. A key that does not exist is an empty list.
-func (e entry) list() (elements []int64, err error) {
+func (e entry) list(ctx context.Context) (elements []int64, err error) {
 	if e.revision == 0 {
 		return nil, nil
 	}
-	return parse.List(e.data)
+	return parse.List([]byte(e.value(ctx)))
 }
 
 func decimal(value int64) string { return strconv.FormatInt(value, 10) }

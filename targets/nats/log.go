@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
@@ -60,7 +61,7 @@ func (w watchClient) Poll(ctx context.Context, limit int) ([][2]int64, error) {
 
 // recordValue returns the value of a delivered message. If the message has no number, the result is 0, which no client writes.
 func recordValue(ctx context.Context, message *nats.Msg) int64 {
-	text := string(message.Data)
+	text := padding.Remove(ctx, message.Data)
 	if message.Header.Get(operationHeader) == deleteOperation {
 		text = fmt.Sprint("-", message.Subject[strings.LastIndex(message.Subject, ".")+1:])
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -19,6 +20,9 @@ const ackWait = 2 * time.Second
 // QueueClient uses a stream as queues: each has a subject, and a durable consumer that all clients share. It also uses
 // the stream as logs: each has a subject, and each subscription has a consumer of its own.
 type QueueClient struct {
+	padding.Queues
+	padding.Logs
+
 	client    *Client
 	consumers map[string]bool // that are known to exist
 }
@@ -28,6 +32,7 @@ type workQueueClient struct{ queues }
 
 type queues interface {
 	harness.Client
+	padding.QueueClient
 	CreateQueue(ctx context.Context, key string) error
 	Enqueue(ctx context.Context, key string, value int64) (revision int64, err error)
 	Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error)
@@ -67,9 +72,9 @@ func (q *QueueClient) Dequeue(ctx context.Context, key string) (value int64, fou
 		return 0, false, 0, err
 	}
 	if err := message.AckSync(nats.Context(ctx)); err != nil {
-		return 0, false, 0, fmt.Errorf("acknowledge %s: %w", message.Data, err)
+		return 0, false, 0, fmt.Errorf("acknowledge %s: %w", padding.Remove(ctx, message.Data), err)
 	}
-	value, err = parse.Integer(message.Data)
+	value, err = parse.PaddedInteger(ctx, message.Data)
 	return value, true, 0, err
 }
 

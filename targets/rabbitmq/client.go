@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/internal/watched"
@@ -18,6 +18,8 @@ import (
 
 // Client is a connection to one node. It sends each message once. After an error, the next call opens a new one.
 type Client struct {
+	padding.Queues
+
 	dial    nodes.Dialer
 	login   product.Login // an empty field means the default of RabbitMQ
 	prefix  string        // of the name of every queue
@@ -166,7 +168,7 @@ func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revisi
 		if err := s.declare(queue); err != nil {
 			return err
 		}
-		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: strconv.AppendInt(nil, value, 10)}
+		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: []byte(padding.Number(ctx, value))}
 		confirm, err := s.channel.PublishWithDeferredConfirm("", queue, true, false, message)
 		if err != nil {
 			return err
@@ -190,7 +192,7 @@ func (c *Client) Dequeue(ctx context.Context, queue string) (value int64, found 
 		}
 		message, some, err := s.channel.Get(queue, true)
 		if found = some; found {
-			value, err = parse.Integer(message.Body)
+			value, err = parse.PaddedInteger(ctx, message.Body)
 		}
 		return err
 	})

@@ -9,12 +9,15 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/operror"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 )
 
 // Client is a connection to one node. It sends each call once. An error wraps harness.ErrNotApplied when the call
 // certainly had no effect; after any other error of a write its outcome is unknown. If the connection broke, the
 // next call makes a new one.
 type Client struct {
+	padding.Registers
+
 	line         *line
 	subscription atomic.Int64 // the number of the latest one
 }
@@ -69,19 +72,30 @@ func (r response) err() error {
 // Read returns the register's value, or found = false if it was never written.
 func (c *Client) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
 	r, err := c.call(ctx, request{Op: opRead, Key: key})
+	if r.Found {
+		r.Value = padding.Verify(ctx, r.Value, r.Padding)
+	}
 	return r.Value, r.Found, int64(r.Revision), err
+}
+
+// paddingOf returns what is stored beside the value of a register.
+func paddingOf(ctx context.Context, value int64) string {
+	if !padding.IsOn(ctx) {
+		return ""
+	}
+	return padding.Number(ctx, value)
 }
 
 // Write sets the register.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
-	r, err := c.call(ctx, request{Op: opWrite, Key: key, Value: value})
+	r, err := c.call(ctx, request{Op: opWrite, Key: key, Value: value, Padding: paddingOf(ctx, value)})
 	return int64(r.Revision), err
 }
 
 // CompareAndSet sets the register to new if it is old, in one step. A mismatch wraps harness.ErrConditionFailed, and
 // so harness.ErrNotApplied.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
-	r, err := c.call(ctx, request{Op: opCAS, Key: key, Old: old, Value: new})
+	r, err := c.call(ctx, request{Op: opCAS, Key: key, Old: old, Value: new, Padding: paddingOf(ctx, new)})
 	return int64(r.Revision), err
 }
 

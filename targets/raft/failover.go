@@ -69,7 +69,7 @@ func (n *node) readOutdated(req request) (response, bool) {
 func (s *state) remember(c request) {
 	before, found := s.data.Registers[c.Key]
 	if found && (c.Op == opWrite || c.Op == opCAS) {
-		s.undo = append(s.undo, request{Op: opWrite, Key: c.Key, Value: before})
+		s.undo = append(s.undo, request{Op: opWrite, Key: c.Key, Value: before, Padding: s.data.Paddings[c.Key]})
 		s.undo = s.undo[max(0, len(s.undo)-takenBack):]
 	}
 }

@@ -52,6 +52,7 @@ type replica interface {
 // tables are the data by datatype and key.
 type tables struct {
 	Registers map[string]int64       `json:"registers"`
+	Paddings  map[string]string      `json:"paddings,omitempty"` // of the registers that have one
 	Counters  map[string]int64       `json:"counters"`
 	Lists     map[string][]int64     `json:"lists"`
 	Sets      map[string]*set        `json:"sets"`
@@ -63,7 +64,7 @@ type tables struct {
 
 func newState() *state {
 	return &state{subscriptions: map[uint64]*subscription{}, data: tables{
-		Registers: map[string]int64{}, Counters: map[string]int64{},
+		Registers: map[string]int64{}, Paddings: map[string]string{}, Counters: map[string]int64{},
 		Lists: map[string][]int64{}, Sets: map[string]*set{}, Queues: map[string][]int64{}, Locks: map[string]lock{},
 		Accounts: newAccounts(), Logs: map[string][]logRecord{},
 	}}
@@ -95,13 +96,13 @@ func (s *state) Apply(entry *hraft.Log) any {
 func (t *tables) change(c request) response {
 	switch c.Op {
 	case opWrite:
-		t.Registers[c.Key] = c.Value
+		t.setRegister(c)
 	case opCAS:
 		value, found := t.Registers[c.Key]
 		if mismatch := compare(value, found, c.Old); mismatch != "" {
 			return answerTo(mismatch)
 		}
-		t.Registers[c.Key] = c.Value
+		t.setRegister(c)
 	case opAppend:
 		t.Lists[c.Key] = append(t.Lists[c.Key], c.Value)
 	case opPutList:
@@ -137,6 +138,14 @@ func (t *tables) change(c request) response {
 	return response{Outcome: done}
 }
 
+func (t *tables) setRegister(c request) {
+	t.Registers[c.Key] = c.Value
+	delete(t.Paddings, c.Key)
+	if c.Padding != "" {
+		t.Paddings[c.Key] = c.Padding
+	}
+}
+
 // compare describes the mismatch between a register and what a compare-and-set expects; "" if there is none.
 func compare(value int64, found bool, old int64) string {
 	switch {
@@ -163,6 +172,7 @@ func (t *tables) read(req request) response {
 	switch req.Op {
 	case opRead:
 		r.Value, r.Found = t.Registers[req.Key]
+		r.Padding = t.Paddings[req.Key]
 	case opCounter:
 		r.Value, r.Found = t.Counters[req.Key]
 	case opList: // lists only grow or are replaced as a whole, so the response can share their elements
@@ -202,6 +212,7 @@ func (t *tables) clone() tables {
 	return tables{
 		Registers: maps.Clone(t.Registers), Counters: maps.Clone(t.Counters), Lists: clipped(t.Lists), Sets: sets,
 		Queues: clipped(t.Queues), Locks: maps.Clone(t.Locks), Accounts: slices.Clone(t.Accounts), Logs: clipped(t.Logs),
+		Paddings: maps.Clone(t.Paddings),
 	}
 }
 

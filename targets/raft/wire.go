@@ -44,6 +44,7 @@ type request struct {
 	Op       string
 	Key      string        `json:",omitempty"`
 	Value    int64         `json:",omitempty"`
+	Padding  string        `json:",omitempty"` // of opWrite and opCAS: it is stored with the value
 	Old      int64         `json:",omitempty"` // of a cas: what the value must be; of opSubscribe and opPoll: the subscription's number
 	Txn      []micro       `json:",omitempty"` // of opTxn
 	Expect   []micro       `json:",omitempty"` // of opTxn: reads that must see the same still; see bugs.writeSkew
@@ -86,6 +87,7 @@ type response struct {
 	Revision        uint64
 	Found           bool
 	Value           int64
+	Padding         string // of opRead
 	Elements        []int64
 	Txn             []micro // with the results of the reads
 	Status          *status

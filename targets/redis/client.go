@@ -11,6 +11,7 @@ import (
 	shipped "github.com/redis/go-redis/v9"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/capsize-dev/capsize/targets/internal/resp"
@@ -20,6 +21,10 @@ import (
 // certainly had no effect, its error wraps harness.ErrNotApplied; after any other error of a write the outcome is
 // indeterminate. If the connection breaks, the next call opens a new one. Redis has no revisions, so all are 0.
 type Client struct {
+	padding.Registers
+	padding.Queues
+	padding.Logs
+
 	conn   *resp.Conn
 	prefix string // of every key
 	plain  bool   // reads do not ask for the role of the server
@@ -170,7 +175,8 @@ func primary(reply any, err error) error {
 
 // Read returns the value of the register, or found = false if it was never written.
 func (c *Client) Read(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	return number(c.read(ctx, "GET", c.registerKey(key)))
+	reply, err := c.read(ctx, "GET", c.registerKey(key))
+	return storedNumber(ctx, reply, err)
 }
 
 // number returns the result of a call whose reply is a number or nothing.
@@ -182,6 +188,16 @@ func number(reply any, err error) (value int64, found bool, revision int64, _ er
 		return 0, false, 0, parse.Malformed("an integer", resp.Format(reply))
 	}
 	return value, true, 0, nil
+}
+
+// storedNumber is number for a value that may be padded.
+func storedNumber(ctx context.Context, reply any, err error) (value int64, found bool, revision int64, _ error) {
+	stored, isText := withBytes(reply).([]byte)
+	if err != nil || !isText || !padding.IsOn(ctx) {
+		return number(reply, err)
+	}
+	value, err = parse.PaddedInteger(ctx, stored)
+	return value, true, 0, err
 }
 
 // numbers returns the result of a call whose reply is a list of numbers or nothing.
@@ -198,7 +214,7 @@ func numbers(reply any, err error) (elements []int64, revision int64, _ error) {
 
 // Write sets the register.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
-	_, err = c.write(ctx, "SET", c.registerKey(key), value)
+	_, err = c.write(ctx, "SET", c.registerKey(key), padding.Number(ctx, value))
 	return 0, err
 }
 
@@ -209,7 +225,7 @@ return 1`
 
 // CompareAndSet sets the register to new if it is old. A mismatch wraps harness.ErrConditionFailed.
 func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) (revision int64, err error) {
-	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, c.registerKey(key), old, new)
+	reply, err := c.write(ctx, "EVAL", compareAndSet, 1, c.registerKey(key), padding.Number(ctx, old), padding.Number(ctx, new))
 	switch text := resp.Format(reply); {
 	case text == "0":
 		return 0, fmt.Errorf("%w: the current value is not the expected value %d", harness.ErrConditionFailed, old)
@@ -255,12 +271,14 @@ func (c *Client) Counter(ctx context.Context, key string) (value, revision int64
 
 // Enqueue puts the value at the end of the queue, which is a list.
 func (c *Client) Enqueue(ctx context.Context, key string, value int64) (revision int64, err error) {
-	return c.Append(ctx, key, value)
+	_, err = c.write(ctx, "RPUSH", c.listKey(key), padding.Number(ctx, value))
+	return 0, err
 }
 
 // Dequeue takes the first value of the queue, or returns found = false if it is empty.
 func (c *Client) Dequeue(ctx context.Context, key string) (value int64, found bool, revision int64, err error) {
-	return number(c.write(ctx, "LPOP", c.listKey(key)))
+	reply, err := c.write(ctx, "LPOP", c.listKey(key))
+	return storedNumber(ctx, reply, err)
 }
 
 // The keys of each datatype have their own prefix, because a Redis key has one type.

@@ -12,6 +12,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/targets/internal/feed"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -19,7 +20,7 @@ import (
 
 // AppendRecord adds an entry to a stream, and returns the offset of the ID that the server chose.
 func (c *Client) AppendRecord(ctx context.Context, key string, value int64) (offset int64, err error) {
-	reply, err := c.write(ctx, "XADD", c.streamKey(key), "*", "value", value)
+	reply, err := c.write(ctx, "XADD", c.streamKey(key), "*", "value", padding.Number(ctx, value))
 	if err != nil {
 		return 0, err
 	}
@@ -72,6 +73,7 @@ func (c *Client) records(ctx context.Context, reply any) (records [][2]int64, er
 		if err != nil {
 			return nil, err
 		}
+		text = padding.Remove(ctx, text)
 		value, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
 			value = substitute.For(ctx, text, 0)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 )
 
 // The accounts of workloads.BankClient.
@@ -29,7 +31,13 @@ func (c *Client) MakeTables(ctx context.Context) error {
 	})
 }
 
+// write keeps the padding of a register in the column of lists, which a register does not use.
 func (t *txn) write(key string, value int64) {
+	if padding.IsOn(t.ctx) {
+		t.query("INSERT INTO capsize_objects (k, n, list) VALUES (%v, %v, %v) "+t.client.Dialect.Upsert+" n = %[2]v, list = %[3]v",
+			key, value, padding.Number(t.ctx, value))
+		return
+	}
 	t.query("INSERT INTO capsize_objects (k, n) VALUES (%v, %v) "+t.client.Dialect.Upsert+" n = %[2]v", key, value)
 }
 
@@ -41,6 +49,11 @@ func (t *txn) append(key string, element int64) {
 // read returns an int64 for a register, a []int64 for a list, and nil for a key without a row.
 func (t *txn) read(key string) any {
 	row := slices.Concat(t.query("SELECT n, list FROM capsize_objects WHERE k = %v", key)...)
+	if padding.IsOn(t.ctx) && len(row) == 2 {
+		if number := t.parse(row[0]); len(number) == 1 {
+			return padding.Verify(t.ctx, number[0], row[1])
+		}
+	}
 	switch all := t.parse(row...); {
 	case len(row) == 0:
 		return nil

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -36,6 +37,8 @@ type Dialect struct {
 
 // Client is a client of one server. If its connection breaks, the next call opens a new one. All revisions are 0.
 type Client struct {
+	padding.Registers
+
 	Dialect Dialect
 	Connect func(context.Context) (Conn, error)
 	conn    Conn // nil if there is none

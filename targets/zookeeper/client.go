@@ -11,6 +11,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/internal/parse"
 )
 
@@ -18,6 +19,9 @@ import (
 // harness.ErrNotApplied; after any other error of a write the outcome is indeterminate. If the connection breaks, the
 // next call starts a new session.
 type Client struct {
+	padding.Registers
+	padding.Lists
+
 	connect   func(ctx context.Context, timeout time.Duration) (*session, error)
 	session   *session      // nil if there is none
 	timeout   time.Duration // of its sessions
@@ -127,14 +131,14 @@ func (c *Client) Read(ctx context.Context, key string) (value int64, found bool,
 	if err != nil || d.stat == nil {
 		return 0, false, 0, err
 	}
-	value, err = parse.Integer(d.bytes)
+	value, err = parse.PaddedInteger(ctx, d.bytes)
 	return value, err == nil, d.stat.Mzxid, err
 }
 
 // Write sets the register. ZooKeeper has no request that both creates and sets a znode, so Write begins with the one that the previous
 // write needed. It sends another request only if the one before certainly had no effect.
 func (c *Client) Write(ctx context.Context, key string, value int64) (revision int64, err error) {
-	path, bytes := c.registerPath(key), decimal(value)
+	path, bytes := c.registerPath(key), []byte(padding.Number(ctx, value))
 	if !c.createFirst {
 		revision, err = c.set(ctx, path, bytes, -1)
 		c.createFirst = errors.Is(err, zk.ErrNoNode)
@@ -159,10 +163,10 @@ func (c *Client) CompareAndSet(ctx context.Context, key string, old, new int64) 
 		return 0, err
 	case now.stat == nil:
 		return 0, fmt.Errorf("%w: the key does not exist", harness.ErrConditionFailed)
-	case string(now.bytes) != string(decimal(old)):
-		return 0, fmt.Errorf("%w: the value is %s, expected %d", harness.ErrConditionFailed, now.bytes, old)
+	case padding.Remove(ctx, now.bytes) != string(decimal(old)):
+		return 0, fmt.Errorf("%w: the value is %s, expected %d", harness.ErrConditionFailed, padding.Remove(ctx, now.bytes), old)
 	}
-	revision, err = c.set(ctx, c.registerPath(key), decimal(new), now.stat.Version)
+	revision, err = c.set(ctx, c.registerPath(key), []byte(padding.Number(ctx, new)), now.stat.Version)
 	return revision, outcome(err)
 }
 
@@ -172,19 +176,22 @@ func (c *Client) Append(ctx context.Context, key string, element int64) (revisio
 	path := c.listPath(key)
 	now, err := c.get(ctx, path)
 	if errors.Is(err, zk.ErrNoNode) {
-		bytes, _ := json.Marshal([]int64{element})
-		return 0, outcome(c.create(ctx, path, bytes))
+		return 0, outcome(c.create(ctx, path, encodeList(ctx, []int64{element})))
 	}
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
-	elements, err := parse.List(now.bytes)
+	elements, err := parse.List([]byte(padding.Remove(ctx, now.bytes)))
 	if err != nil {
 		return 0, harness.NotApplied(err)
 	}
-	bytes, _ := json.Marshal(append(elements, element))
-	revision, err = c.set(ctx, path, bytes, now.stat.Version)
+	revision, err = c.set(ctx, path, encodeList(ctx, append(elements, element)), now.stat.Version)
 	return revision, outcome(err)
+}
+
+func encodeList(ctx context.Context, elements []int64) []byte {
+	text, _ := json.Marshal(elements) // numbers can be encoded
+	return []byte(padding.Add(ctx, string(text)))
 }
 
 // List returns the list.
@@ -193,7 +200,7 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 	if err != nil || d.stat == nil {
 		return nil, 0, err
 	}
-	elements, err = parse.List(d.bytes)
+	elements, err = parse.PaddedList(ctx, d.bytes)
 	return elements, d.stat.Mzxid, err
 }
 
