@@ -57,6 +57,8 @@ type Invoker func(ctx context.Context, client Client, call Call) (Result, error)
 type Load struct {
 	Keys  int      // how many keys to use at once; 0 means the workload's own choice
 	Nodes []string // the names of the nodes that serve clients
+	// OpsPerKey is after how many operations a key is replaced; 0 means the workload's own choice. See [Workload].MaxOpsPerKey.
+	OpsPerKey int
 	// Workers is the number of workers; worker w talks to node w modulo the number of nodes.
 	Workers int
 	// EveryNode asks for final reads of every key on every node: the nodes are to be compared.
@@ -122,6 +124,9 @@ type Workload struct {
 	DefaultClients int
 	// MinRate is how many operations per second each client must make, if they depend on each other in time. A swarm chooses no less.
 	MinRate float64
+	// MaxOpsPerKey is the highest [Load].OpsPerKey that a swarm chooses. The checker must decide such a key quickly. It is 0 if New
+	// ignores that field.
+	MaxOpsPerKey int
 
 	isForApplication bool // see [Workload.forApplication]
 }

@@ -1,13 +1,16 @@
 package harness
 
-import "github.com/capsize-dev/capsize/harness/internal/judge/facts"
+import (
+	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+)
 
 // newGenerators returns the generators of the load and of the final reads.
 func (r *run) newGenerators() (calls, final Generator) {
 	load := Load{
 		Keys: r.test.Keys, Nodes: r.info.ServingNodes(), Workers: r.finalWorkers(),
 		EveryNode: facts.MustConverge(r.info, r.test.Workload.Checker), Without: leftOutOperations(r.info.LeftOut),
-		IsOver: func() bool { return r.lastRound != nil },
+		OpsPerKey: r.test.dataParameter(plankey.OpsPerKey), IsOver: func() bool { return r.lastRound != nil },
 	}
 	if r.info.Application != nil {
 		load.EveryNode = true // each node may have a cache of its own

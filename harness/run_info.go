@@ -61,7 +61,7 @@ func tuningDocs(test Test) map[string]string {
 		return nil
 	}
 	docs := map[string]string{}
-	for _, s := range SettingsOf(test.Target) {
+	for _, s := range test.settings() {
 		if _, isSet := test.Tuning[s.Name]; isSet {
 			docs[s.Name] = s.Doc
 		}

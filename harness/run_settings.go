@@ -65,7 +65,7 @@ type Test struct {
 
 	Runtime string // one of the target's About.Runtimes; "" means the first
 	Image   string // the container image, instead of the target's own
-	Tuning  Tuning // with values from [SettingsIn]
+	Tuning  Tuning // with values from [SettingsIn], and numbers for "ops-per-key" and "value-size"
 	// Servers is an earlier result of [Build] for this target and runtime. Without it, the run calls Build.
 	Servers Servers
 	// Env has variables of the environment for the nodes: NAME=VALUE, or NAME for one that this process may have. In virtual
@@ -215,7 +215,7 @@ func setDefault[T comparable](field *T, value T) {
 
 // checkTuning returns an error if the test has a value that its cluster cannot have.
 func (t Test) checkTuning() error {
-	settings := SettingsOf(t.Target)
+	settings := t.settings()
 	for _, name := range slices.Sorted(maps.Keys(t.Tuning)) {
 		setting, err := Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
 		if err != nil {
@@ -228,7 +228,7 @@ func (t Test) checkTuning() error {
 			return refuse("invalid value %q for tuning parameter %s: %w", t.Tuning[name], name, err)
 		}
 	}
-	return nil
+	return t.checkData()
 }
 
 func (s Setting) check(value string) error {

@@ -18,6 +18,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/recording"
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/internal/host/filelock"
@@ -323,6 +325,7 @@ func (r *run) loadAndFinalReads(ctx context.Context, recorder *history.Recorder,
 	load.secrets = r.secrets
 	load.writes = &r.lanes.writes
 	load.values = substitute.WithObserver(load.values, r.quoteSubstitutes())
+	load.values = padding.WithSize(load.values, r.test.dataParameter(plankey.ValueSize))
 	defer load.closing.Wait() // a client may report its own failure when it is closed
 	if err := r.runLoad(ctx, recorder, load); err != nil {
 		return err

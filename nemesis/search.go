@@ -20,8 +20,8 @@ const (
 var searchRates = []float64{60, 100, 200, 300}
 
 // Search draws from the seed of a test what the test leaves open: the faults, the number of nodes and
-// clients, the rate of the calls and the settings of the cluster. Nemesis and Tuning leave it open if they are nil, so an
-// empty one means none.
+// clients, the rate of the calls, and the tuning, which includes how long a key is used and how large the values are. Nemesis and
+// Tuning leave it open if they are nil, so an empty one means none.
 //
 // For a real server, whose target is a [harness.Builder], each seed has a few of the faults that the server can have in the test's
 // runtime, timed by About.Failover. For a service inside capsize's process, half of the seeds have the lanes of [Swarm]. The others look
@@ -48,11 +48,12 @@ func Search(test harness.Test) harness.Test {
 		test.Plan = SwarmName
 		test.Concurrency = cmp.Or(test.Concurrency, max(clientsPerNode, test.Workload.DefaultClients)*roles.CountServing(test.Nodes))
 	}
-	if test.Tuning == nil {
-		test.Tuning = drawn.Tuning
-	}
 	test.Rate = cmp.Or(test.Rate, drawn.Rate)
 	test.TimeLimit = cmp.Or(test.TimeLimit, drawn.TimeLimit)
+	if test.Tuning == nil && drawn.Tuning != nil {
+		test.Tuning = drawn.Tuning
+		drawData(test)
+	}
 	if drawn.OpTimeout > 0 {
 		test.OpTimeout = cmp.Or(test.OpTimeout, drawn.OpTimeout+test.Regions.Allowance())
 	}

@@ -33,11 +33,12 @@ func Counter() harness.Workload {
 		Contract:     fromZero(counterContract),
 		ContractFrom: counterContract,
 		Checker:      counter.Checker(harness.Budget{}),
+		MaxOpsPerKey: maxCollectionLife,
 	}
 }
 
 func newCounter(load harness.Load) (calls, final harness.Generator) {
-	e := &elementCalls{f: add, ring: newKeyring(load, 5, 100)}
+	e := &elementCalls{f: add, ring: newVariableKeyring(load, 5, 100)}
 	return gen.Mix(gen.Func(e.add), gen.Func(e.read)), finalReads(e.ring, load, 1, readKey)
 }
 

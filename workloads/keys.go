@@ -35,6 +35,18 @@ func newKeyring(load harness.Load, ownChoice, life int) *keyring {
 	return &keyring{life: life, keys: make([]*key, max(cmp.Or(load.Keys, ownChoice), 1))}
 }
 
+// The highest numbers of operations per key that a swarm chooses. With them, the first keys outlast most runs of a swarm.
+const (
+	maxRegisterLife = 10_000
+	// maxCollectionLife is lower because each read returns, or depends on, all earlier writes to its key.
+	maxCollectionLife = 1500
+)
+
+// newVariableKeyring is newKeyring for a workload that sets MaxOpsPerKey: the run may override the life of its keys.
+func newVariableKeyring(load harness.Load, ownChoice, life int) *keyring {
+	return newKeyring(load, ownChoice, cmp.Or(load.OpsPerKey, life))
+}
+
 // retiringAfter makes the ring replace all of its keys when the load has ended. It is for keys whose writes replace each other: see
 // [harness.Load].IsOver.
 func (r *keyring) retiringAfter(load harness.Load) *keyring {

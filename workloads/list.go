@@ -34,6 +34,7 @@ func Append() harness.Workload {
 		Contract:     fromZero(listContract),
 		ContractFrom: listContract,
 		Checker:      list.Checker(harness.Budget{}),
+		MaxOpsPerKey: maxCollectionLife,
 	}
 }
 
@@ -41,7 +42,7 @@ func newAppend(load harness.Load) (calls, final harness.Generator) {
 	if load.Application != nil {
 		return newSmallCollections(load, push)
 	}
-	e := &elementCalls{f: push, ring: newKeyring(load, 5, 200)}
+	e := &elementCalls{f: push, ring: newVariableKeyring(load, 5, 200)}
 	return gen.Mix(gen.Func(e.add), gen.Func(e.read)), finalReads(e.ring, load, 1, readKey)
 }
 

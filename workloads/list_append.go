@@ -21,10 +21,11 @@ func ListAppend() harness.Workload {
 		Contract:     fromZero(listTxnContract),
 		ContractFrom: listTxnContract,
 		Checker:      isolation.ListAppend(),
+		MaxOpsPerKey: maxCollectionLife,
 	}
 }
 
 func newListAppend(load harness.Load) (calls, final harness.Generator) {
-	t := &txnCalls{write: stepPush, ring: newKeyring(load, 5, txnLife)}
+	t := &txnCalls{write: stepPush, ring: newVariableKeyring(load, 5, txnLife)}
 	return gen.Func(t.next), finalReads(t.ring, load, 1, readInTxn)
 }

@@ -37,6 +37,7 @@ func MemberSet() harness.Workload {
 		Contract:     fromZero(memberSetContract),
 		ContractFrom: memberSetContract,
 		Checker:      memberSet.Checker(harness.Budget{}),
+		MaxOpsPerKey: maxRegisterLife,
 	}
 }
 
@@ -44,7 +45,7 @@ func MemberSet() harness.Workload {
 const setSize = 5
 
 func newMemberSet(load harness.Load) (calls, final harness.Generator) {
-	ring := newKeyring(load, 5, 60).retiringAfter(load)
+	ring := newVariableKeyring(load, 5, 60).retiringAfter(load)
 	call := func(f string) harness.Generator {
 		return gen.Func(func(ask harness.Ask) (harness.Call, bool) {
 			return elementCall(f, ring.pick(ask.Rand).number), true

@@ -42,11 +42,12 @@ func Register() harness.Workload {
 		Contract:     fromZero(registerContract),
 		ContractFrom: registerContract,
 		Checker:      casRegister.Checker(harness.Budget{}),
+		MaxOpsPerKey: maxRegisterLife,
 	}
 }
 
 func newRegister(load harness.Load) (calls, final harness.Generator) {
-	r := &registers{ring: newKeyring(load, 5, 200).retiringAfter(load)}
+	r := &registers{ring: newVariableKeyring(load, 5, 200).retiringAfter(load)}
 	if load.Application != nil {
 		// A service may work again before its heal is over, so the keys are also short-lived enough that some end during each fault.
 		r.ring = newKeyring(load, 8, 60).retiringAtHeals(load.Application)

@@ -20,6 +20,7 @@ func RegisterOnce() harness.Workload {
 	w.Doc = "write each register once, then read and compare-and-set it, which exposes every lost write"
 	w.New, w.Accepts = newRegisterOnce, accepts[RegisterClient](w.Name)
 	w.WritesOnce = true
+	w.MaxOpsPerKey = 0
 	return w
 }
 

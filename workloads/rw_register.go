@@ -21,10 +21,11 @@ func RWRegister() harness.Workload {
 		Contract:     fromZero(registerTxnContract),
 		ContractFrom: registerTxnContract,
 		Checker:      isolation.RWRegister(),
+		MaxOpsPerKey: maxCollectionLife,
 	}
 }
 
 func newRWRegister(load harness.Load) (calls, final harness.Generator) {
-	t := &txnCalls{write: stepWrite, ring: newKeyring(load, 5, txnLife).retiringAfter(load)}
+	t := &txnCalls{write: stepWrite, ring: newVariableKeyring(load, 5, txnLife).retiringAfter(load)}
 	return gen.Func(t.next), finalReads(t.ring, load, 1, readInTxn)
 }

@@ -34,6 +34,7 @@ func Set() harness.Workload {
 		Contract:     fromZero(setContract),
 		ContractFrom: setContract,
 		Checker:      growingSet.Checker(harness.Budget{}),
+		MaxOpsPerKey: maxCollectionLife,
 	}
 }
 
@@ -41,7 +42,7 @@ func newSet(load harness.Load) (calls, final harness.Generator) {
 	if load.Application != nil {
 		return newSmallCollections(load, add)
 	}
-	e := &elementCalls{f: add, ring: newKeyring(load, 3, 300)}
+	e := &elementCalls{f: add, ring: newVariableKeyring(load, 3, 300)}
 	return gen.Mix(gen.Weight(4, gen.Func(e.add)), gen.Func(e.read)), finalReads(e.ring, load, 2, readKey)
 }
 

@@ -189,7 +189,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 			"It replaces the value that capsize or --tuning would set",
 	}, {
 		Name: "tuning", Group: key.Cluster,
-		Help: "tuning `PARAMETERS`, " + `such as "snapshots=10" or, in simulation, "disks=30ms,links=5ms"; "none" means no tuning; ` +
+		Help: "tuning `PARAMETERS`, " + `such as "snapshots=10,value-size=8192" or, in simulation, "disks=30ms,links=5ms"; "none" means no tuning; ` +
 			"a swarm chooses them from the seed unless you set this flag",
 	}, {
 		Name: "image", Traits: key.Server | key.Role | key.Executes, Group: key.Cluster,

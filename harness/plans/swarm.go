@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -80,6 +81,29 @@ func (c Parts) withinReach(chosen, p Plan) Plan {
 		chosen.OpTimeout *= 2
 	}
 	return chosen
+}
+
+// withDrawnData adds the parameters of the data to the tuning that a seed has chosen. They are chosen last, because they depend on the
+// workload and the load. p is the plan with all other values.
+func (c Parts) withDrawnData(chosen string, p Plan, target harness.Target) string {
+	workload, err := c.Workload(p.workloadToRun())
+	if err != nil || chosen == "" { // the error is reported when the plan becomes a test
+		return chosen
+	}
+	drawn := nemesis.Search(harness.Test{
+		Target: target, Workload: workload, Seed: *p.Seed, Runtime: p.Runtime, Rate: p.Rate, TimeLimit: p.TimeLimit,
+	}).Tuning
+	if p.Rate == 0 { // nothing would limit the bytes that the run stores
+		delete(drawn, plankey.ValueSize)
+	}
+
+	tuning, _ := harness.ParseTuning(chosen) // it was formatted from a tuning
+	for _, name := range []string{plankey.OpsPerKey, plankey.ValueSize} {
+		if value, isDrawn := drawn[name]; isDrawn {
+			tuning[name] = value
+		}
+	}
+	return tuning.String()
 }
 
 // requestsOf estimates how many requests in a row an operation of a workload takes.

@@ -1,0 +1,7 @@
+package plankey
+
+// The parameters of the key "tuning" that shape the data of a run. The harness applies them itself, so they do not reach the target.
+const (
+	OpsPerKey = "ops-per-key"
+	ValueSize = "value-size"
+)
