@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 func newInfo(test Test, id string) RunInfo {
@@ -30,6 +31,7 @@ func newInfo(test Test, id string) RunInfo {
 		Checkout:         test.Checkout,
 		GoTest:           test.GoTest,
 		Regions:          test.Regions,
+		SwarmVersion:     faultname.SwarmVersion,
 		Host:             map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
 	}
 	addRequests(&info)

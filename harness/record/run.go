@@ -147,6 +147,8 @@ type RunInfo struct {
 	UnderLoad RecoveryUnderLoad `json:"recovery_under_load,omitzero"`
 	// Control is set if the verdict about a simulated Application depended on how it behaves without faults.
 	Control *Control `json:"control,omitempty"`
+	// SwarmVersion identifies how this release's swarms choose from a seed. Earlier releases did not record it.
+	SwarmVersion int `json:"swarm_version,omitempty"`
 	// Invariants has an entry for each invariant of the target's harness.About.
 	Invariants []InvariantResult `json:"invariants,omitempty"`
 }

@@ -16,6 +16,10 @@ const Any = "any"
 // Swarm stands for the faults that each seed chooses.
 const Swarm = "swarm"
 
+// SwarmVersion must increase with each release in which a swarm chooses other faults or data for a seed. Reports then stop offering the
+// recorded commands of earlier swarm runs.
+const SwarmVersion = 1
+
 // Name is the parsed name of a fault. Every part but Kind may be missing.
 type Name struct {
 	Kind     string   // "kill"

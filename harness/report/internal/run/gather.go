@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
@@ -57,15 +58,20 @@ func Gather(res harness.Results) (figure.Input, error) {
 // againCommand returns the command that repeats a run which has a directory. That is the recorded command, unless it
 // would not work as a report shows it.
 func againCommand(res harness.Results, info harness.RunInfo) string {
-	if res.Require.String() != "" && res.Require.String() != info.Require.String() { // the run was checked again, with --require
-		if _, err := os.Stat(filepath.Join(res.Dir, store.ReproFile)); err == nil {
-			return PlanCommand(res.Dir, info).With("require", res.Require.String()).String()
-		}
+	_, err := os.Stat(filepath.Join(res.Dir, store.ReproFile))
+	hasPlan := err == nil
+	if hasPlan && res.Require.String() != "" && res.Require.String() != info.Require.String() { // the run was checked again, with --require
+		return PlanCommand(res.Dir, info).With("require", res.Require.String()).String()
 	}
-	if NeedsRunDirectory(res.Repro) {
+	if NeedsRunDirectory(res.Repro) || hasPlan && isEarlierSwarm(info) {
 		return PlanCommand(res.Dir, info).String()
 	}
 	return res.Repro
+}
+
+// isEarlierSwarm reports whether the recorded command would now choose other faults or data from its seed.
+func isEarlierSwarm(info harness.RunInfo) bool {
+	return info.Nemesis == faultname.Swarm && info.SwarmVersion != faultname.SwarmVersion && !info.FromGoTest()
 }
 
 // PlanCommand returns the command that runs the plan in the directory of a run.
