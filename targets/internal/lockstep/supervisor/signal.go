@@ -33,6 +33,13 @@ func signalField(status, name string) uint64 {
 	return set
 }
 
+// swapAction sets and gets how the supervisor itself handles a signal. Either pointer may be nil.
+func swapAction(signal syscall.Signal, action, old *signalAction) {
+	_, _, errno := unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(signal), uintptr(unsafe.Pointer(action)), uintptr(unsafe.Pointer(old)),
+		signalSetSize, 0, 0)
+	mustCall(errno, "change a signal handler")
+}
+
 func (t *thread) signalMask() (mask uint64) {
 	t.ptrace(unix.PTRACE_GETSIGMASK, signalSetSize, uintptr(unsafe.Pointer(&mask)))
 	return mask
