@@ -105,14 +105,27 @@ func recordedPart(test harness.Test) harness.Test {
 	return test
 }
 
-// collectEvery is how much virtual time passes from one garbage collection to the next.
-const collectEvery = 10 * time.Second
+const (
+	// collectInterval is how much virtual time passes from one chance for a garbage collection to the next.
+	collectInterval = 10 * time.Second
+	// minGarbage is how many bytes a run must allocate before a collection is worthwhile. Collections would otherwise be most of the
+	// cost of an idle cluster.
+	minGarbage = 16 << 20
+)
 
 // collectGarbage does the work of the garbage collector, which is off, at moments when nothing else happens.
 func collectGarbage(ctx context.Context) {
-	for harness.Wait(ctx, collectEvery) {
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory) // unlike package metrics, it counts exactly, so the seed determines the result
+	collected := memory.TotalAlloc
+
+	for harness.Wait(ctx, collectInterval) {
 		synctest.Wait()
-		runtime.GC()
+		runtime.ReadMemStats(&memory)
+		if memory.TotalAlloc-collected >= minGarbage {
+			runtime.GC()
+			collected = memory.TotalAlloc
+		}
 		runtimerand.AlignScheduler()
 		runtimerand.Align()
 	}

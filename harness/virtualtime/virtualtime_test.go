@@ -156,6 +156,39 @@ func TestTheStartOfTheProcessDoesNotChangeTheOrderAfterAYield(t *testing.T) {
 	}
 }
 
+// litteringTarget records how often the garbage is collected while nothing happens, and after much has been allocated.
+type litteringTarget struct{ harness.Target }
+
+var litter []byte
+
+func (l litteringTarget) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	collectionsAfter := func(bytes int) uint32 {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		litter = make([]byte, bytes)
+		time.Sleep(25 * time.Second)
+		runtime.ReadMemStats(&after)
+		return after.NumGC - before.NumGC
+	}
+	idle := collectionsAfter(1 << 10)
+	busy := collectionsAfter(32 << 20)
+	env.Event(harness.Event{Kind: harness.Noticed, Text: fmt.Sprintf("%d idle and %d busy collections", idle, busy)})
+	return l.Target.Start(ctx, env)
+}
+
+func TestGarbageIsCollectedOnlyIfThereIsEnough(t *testing.T) {
+	results, err := run(t, harness.Test{
+		Target: litteringTarget{raft.Targets()[0]}, Workload: workloads.Register(), Runtime: harness.VirtualRuntime, Seed: 1, Nodes: 3,
+		TimeLimit: 200 * time.Millisecond, Rate: 100,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if events := recorded(t, results.Dir, store.EventsFile); !strings.Contains(events, "0 idle and 1 busy collections") {
+		t.Errorf("want only one collection, after the large allocation:\n%s", events)
+	}
+}
+
 // same fails t unless two runs have recorded the same.
 func same(t *testing.T, first, second string) {
 	t.Helper()
