@@ -98,3 +98,12 @@ func TestAnOperandHasItsAddress(t *testing.T) {
 		t.Error("a system call would be single-stepped")
 	}
 }
+
+func TestTheScanStopsAtEveryOpcodeThatIsDecoded(t *testing.T) {
+	for operands := range 1 << 16 {
+		text := []byte{0x0f, byte(operands >> 8), byte(operands)}
+		if _, isKnown := Decode(text); isKnown && nextOpcode(text, 0) != 0 {
+			t.Errorf("the scan skips % x", text)
+		}
+	}
+}
