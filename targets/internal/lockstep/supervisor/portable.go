@@ -4,7 +4,6 @@ package supervisor
 
 import (
 	"encoding/binary"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -112,18 +111,12 @@ func (t *thread) placeMapping(args *[6]uintptr) {
 		return
 	}
 
-	hint := uint64(args[0]) &^ (pageSize - 1)
-	chosen := (top - size) &^ (hugePageSize - 1)
-	for _, m := range slices.Backward(t.mappings()) {
-		if m.Start < hint+size && hint < m.End {
-			hint = 0
-		}
-		if m.Start < chosen+size && chosen < m.End {
-			chosen = (m.Start - size) &^ (hugePageSize - 1)
-		}
-	}
-	if hint >= hugePageSize && hint <= top-size {
-		chosen = hint
+	space := openAddressSpace(t.realID)
+	defer space.close()
+
+	chosen := uint64(args[0]) &^ (pageSize - 1)
+	if chosen < hugePageSize || chosen > top-size || space.nextMapping(chosen) < chosen+size {
+		chosen = space.highestGap(top, size)
 	}
 	args[0] = uintptr(chosen)
 	args[flagsArg] |= unix.MAP_FIXED_NOREPLACE
