@@ -27,6 +27,8 @@ type Process struct {
 	stdio    [3]object // with which the first process of a program has started
 	dir      *workingDir
 	umask    uintptr
+	// publishedStat is what its file stat in /proc has.
+	publishedStat string
 	// lockFiles has a real descriptor for each file on which the process holds POSIX locks. Linux sees the supervisor as the only
 	// process, so they are held as locks of that open file.
 	lockFiles map[*inode]uintptr
