@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"syscall"
@@ -29,7 +30,7 @@ func prepare() {
 	p, text := preparationIn(memory)
 
 	var result snapshot
-	if p.Initializer != nil {
+	if p.Initializer != nil && !p.isPythonServer() {
 		result = p.initialize(memory, text)
 	}
 	p.install(p.Node, result)
@@ -38,6 +39,12 @@ func prepare() {
 	for _, frame := range result.Reports {
 		memory.Output.Put(frame)
 	}
+}
+
+// isPythonServer reports whether the supposed entrypoint is a Python program, which is almost always the server itself. The other runtimes
+// reveal that at once by starting a thread, but Python would first import the whole application.
+func (p Preparation) isPythonServer() bool {
+	return p.StopsAtExec && strings.HasPrefix(path.Base(p.Initializer.Command[0]), "python")
 }
 
 // install creates a node's files, from a snapshot if that has any.
