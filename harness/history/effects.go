@@ -71,7 +71,6 @@ var unrecordedEffects = map[string]Effects{
 	"clock":     {ShiftsClocks: true},
 	"kill":      {Restarts: true},
 	"stop":      {Restarts: true},
-	"move":      {Restarts: true},
 	"flip":      {Restarts: true, Damages: true},
 	"truncate":  {Restarts: true, Damages: true},
 	"admin":     {Administers: true},

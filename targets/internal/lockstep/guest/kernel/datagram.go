@@ -103,6 +103,14 @@ func (s *socket) deliverDatagram(data []byte, from address) {
 	s.notify(readable)
 }
 
+// readableBytes answers FIONREAD. glibc's resolver sizes its buffer by that of the next datagram.
+func (s *socket) readableBytes() int {
+	if waiting := s.datagrams.waiting; len(waiting) > 0 {
+		return len(waiting[0].data)
+	}
+	return s.inbox.size()
+}
+
 // receiveDatagram returns the full size of the next datagram, even if the buffer is smaller.
 func (s *socket) receiveDatagram(buffer []byte, peek bool) (size int, from address, errno syscall.Errno) {
 	q := &s.datagrams

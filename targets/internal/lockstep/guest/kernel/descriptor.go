@@ -297,7 +297,7 @@ func (c *call) ioctl(d *descriptor) (uintptr, syscall.Errno) {
 	case isSocket && !isAccepted(abi.IoctlRequest, c.args[1]):
 		return c.unsupported(c.args[1])
 	case isSocket && c.args[1] == syscall.TIOCINQ:
-		put(c.pointer(2), int32(s.inbox.size()))
+		put(c.pointer(2), int32(s.readableBytes()))
 		return 0, 0
 	case isFile && !isAccepted(abi.IoctlRequest, c.args[1]):
 		return 0, refuse(c.trap, abi.IoctlRequest, c.args[1], syscall.ENOTTY)

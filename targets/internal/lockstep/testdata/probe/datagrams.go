@@ -26,6 +26,16 @@ func localDatagrams(see observer) {
 		n, controlSize, flags, from, err := server.ReadMsgUDP(buffer, make([]byte, 64))
 		see("message "+text, buffer[:n], controlSize, flags&unix.MSG_TRUNC != 0, from, err)
 	}
+	must(client.WriteTo([]byte("first"), server.LocalAddr()))
+	must(client.WriteTo([]byte("second"), server.LocalAddr()))
+	for range 3 {
+		var size int
+		check(must(server.SyscallConn()).Control(func(fd uintptr) { size = must(unix.IoctlGetInt(int(fd), unix.TIOCINQ)) }))
+		see("size of the next", size)
+		if size > 0 {
+			must(readSome(server, size))
+		}
+	}
 	_, _, err := server.WriteMsgUDP([]byte("reply"), nil, udpAddress("127.0.0.1:7301"))
 	check(err)
 	n, from, err := client.ReadFromUDPAddrPort(buffer)
