@@ -3,6 +3,7 @@
 package disconnect
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -56,17 +57,27 @@ func NewChooser(endings []Ending, rng *rand.Rand) *Chooser {
 }
 
 // Next is called for each segment that has data. If the connection ends there, it returns how, and how many of the bytes arrive first.
-func (c *Chooser) Next(size int) (ending Ending, delivered int, ends bool) {
+func (c *Chooser) Next(data []byte) (ending Ending, delivered int, ends bool) {
 	if c.spared > 0 {
 		c.spared--
-		return "", size, false
+		return "", len(data), false
 	}
 
 	ending = c.endings[c.ended%len(c.endings)]
 	c.ended++
 	c.spared = c.rng.IntN(maxSpared + 1)
 	if ending == Close {
-		delivered = size / 2
+		delivered = middleOf(data)
 	}
 	return ending, delivered, true
+}
+
+// middleOf spares the head of an HTTP response, which no failure of a server can split if it is sent at once. Python's standard library,
+// for one, takes half of a head for a complete response.
+func middleOf(data []byte) int {
+	body := data
+	if _, rest, hasHead := bytes.Cut(data, []byte("\r\n\r\n")); hasHead && bytes.HasPrefix(data, []byte("HTTP/1.")) {
+		body = rest
+	}
+	return len(data) - len(body) + len(body)/2
 }

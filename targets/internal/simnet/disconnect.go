@@ -59,7 +59,7 @@ func (c *Conn) disconnects(data []byte) bool {
 	if fault == nil || !c.accepting {
 		return false
 	}
-	ending, delivered, ends := fault.chooser.Next(len(data))
+	ending, delivered, ends := fault.chooser.Next(data)
 	if !ends {
 		return false
 	}

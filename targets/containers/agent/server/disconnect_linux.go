@@ -100,7 +100,7 @@ func (d *disconnector) handle(p packet) {
 		return
 	}
 
-	ending, delivered, ends := d.chooserFor(s.remote.Addr()).Next(len(s.data()))
+	ending, delivered, ends := d.chooserFor(s.remote.Addr()).Next(s.data())
 	if !ends {
 		d.queues.decide(p, true)
 		return
