@@ -374,3 +374,29 @@ func TestAFaultThatCannotBeRecordedFailsTheRun(t *testing.T) {
 		t.Errorf("faults %+v", res.Faults)
 	}
 }
+
+// turnTaker records how often each node counts as hit when it is injected.
+type turnTaker struct {
+	fakeFault
+	seen *[]int
+}
+
+func (turnTaker) Name() string   { return "roll:n1" }
+func (turnTaker) TakesOwnTurns() {}
+
+func (f turnTaker) Inject(ctx context.Context, cluster Cluster, rng *rand.Rand) (Injection, error) {
+	*f.seen = append(*f.seen, Victims(ctx)[f.node])
+	return f.fakeFault.Inject(ctx, cluster, rng)
+}
+
+func TestARollingRestartCountsOnlyItsOwnStrikes(t *testing.T) {
+	var seen []int
+	other := fakeFault{node: "n1"}
+	roll := turnTaker{other, &seen}
+	test := pacedTest(t, outageUntil(0))
+	test.Nemesis = []Nemesis{script{{At: sec, For: sec, Fault: other}, {At: 3 * sec, For: sec, Fault: roll}, {At: 5 * sec, For: sec, Fault: roll}}}
+	test.TimeLimit = 8 * sec
+	if _, err := inBubble(t, test); err != nil || !slices.Equal(seen, []int{0, 1}) {
+		t.Errorf("the node counted as hit %v times; error %v", seen, err)
+	}
+}

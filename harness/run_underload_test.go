@@ -343,3 +343,37 @@ func TestALongCrashFindsTheApplicationIdle(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExtendedOutageKeepsItsLengthAtALowRate(t *testing.T) {
+	const outage = 150 * sec
+	for name, c := range map[string]struct {
+		delay   time.Duration // of the recovery
+		verdict Validity
+		says    string
+	}{
+		"at once":            {0, Valid, ""},
+		"within its length":  {100 * sec, Valid, "exponential backoff"},
+		"beyond that length": {200 * sec, Invalid, "recovered only 3 min"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			isDown := func(r modelRequest) bool { return r.at > modelHeal && r.at < pacing.Baseline+outage+c.delay }
+			test := modelTest(t, &modelApplication{respond: failsIf(errModelDown, isDown)})
+			test.Nemesis = []Nemesis{script{{For: outage, Fault: fakeFault{node: "db"}, Paced: true}}}
+			res, err := inBubble(t, test)
+			if text := res.Reason + strings.Join(res.Notes, "\n"); err != nil || res.Verdict != c.verdict || !strings.Contains(text, c.says) {
+				t.Fatalf("%s: %s, notes %q, error %v", res.Verdict, res.Reason, res.Notes, err)
+			}
+
+			strike := res.Recorded.History.Strikes[0]
+			lateCalls := 0
+			for _, p := range res.Recorded.History.Pairs {
+				if p.Call > strike.End-time.Minute && p.Call < strike.End {
+					lateCalls++
+				}
+			}
+			if strike.End-strike.Start < outage || lateCalls == 0 || lateCalls > int(time.Minute/outageInterval) {
+				t.Errorf("the outage lasted %s, and its last minute had %d calls", strike.End-strike.Start, lateCalls)
+			}
+		})
+	}
+}

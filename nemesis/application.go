@@ -68,9 +68,16 @@ func (s *Standard) addForApplication(about harness.About, runtime string, untilF
 		s.addExtendedOutage(g, about, runtime)
 	}
 
-	// These come last, because a restart would erase the stale entries that they leave in a cache.
+	// These come late, because a restart would erase the stale entries that they leave in a cache.
 	for _, g := range dependencies {
 		s.addLongOutages(g, untilFailover, Partition(Shape(g.member())))
+	}
+
+	// Many proxies resolve a name only once. The run would end there, and hide the results of the other faults.
+	for _, role := range about.Roles {
+		if slices.Contains(about.Application.Dependencies, role.Name) {
+			s.addNewAddress(groupOf(role), about)
+		}
 	}
 }
 

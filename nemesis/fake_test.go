@@ -30,6 +30,9 @@ type cluster struct {
 	clients  map[string]int // cuts
 	served   map[string]harness.Traffic
 
+	disconnected map[string]bool
+	talks        int // calls of talk
+
 	leaky        bool // Cut, Shape and RemoveMember return nil and do nothing
 	responseCuts int
 
@@ -62,6 +65,7 @@ func newCluster(size int) *cluster {
 		cuts: make(map[harness.Link]int), refusals: make(map[harness.Link]int),
 		shapes: make(map[harness.Link]harness.Shaping), traffic: make(map[harness.Link]harness.Traffic),
 		clients: make(map[string]int), served: make(map[string]harness.Traffic), leaders: []string{"n1"},
+		disconnected: make(map[string]bool),
 	}
 	for i := range size {
 		n := &node{name: fmt.Sprintf("n%d", i+1), state: harness.Running, pid: 100 + i, free: disk}
@@ -250,6 +254,7 @@ func (c *cluster) Leaders(context.Context) ([]string, error) {
 func (c *cluster) talk() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.talks++
 	for _, from := range c.nodes {
 		n := from.(*node)
 		if n.state != harness.Running {

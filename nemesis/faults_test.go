@@ -34,7 +34,7 @@ func everyFault(t *testing.T) []harness.Fault {
 func (c *cluster) state() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members)
+	text := fmt.Sprint(c.cuts, c.refusals, c.shapes, c.clients, c.members, c.disconnected)
 	for _, n := range c.nodes {
 		text += fmt.Sprint(" ", n.Name(), n.(*node).state, n.(*node).free, n.(*node).hangs, n.(*node).left, n.(*node).ahead,
 			len(n.(*node).stalls), n.(*node).failing, n.(*node).isAway)
@@ -50,6 +50,9 @@ func kindOf(f harness.Fault) string {
 	kind, _, _ := strings.Cut(f.Name(), ":")
 	return kind
 }
+
+// isCountedAtHeal reports whether a fault has all its evidence after the heal.
+func isCountedAtHeal(f harness.Fault) bool { return kindOf(f) == "disconnect" }
 
 // TestTwoSided checks that every fault takes effect with evidence, that the heal undoes it, and that there is no
 // evidence on a cluster where the fault does nothing.
@@ -69,12 +72,16 @@ func twoSided(t *testing.T, f harness.Fault, seed uint64) {
 	if c.state() == healthy && kindOf(f) != "reset" && kindOf(f) != "admin" {
 		t.Fatalf("%s, seed %d: nothing was hurt", f.Name(), seed)
 	}
-	if silent := proof(t, injection.Evidence); silent.TookEffect && slices.Contains(idle, kindOf(f)) {
-		t.Errorf("%s, seed %d: nobody talked, yet %q", f.Name(), seed, silent.Text)
+	if slices.Contains(idle, kindOf(f)) {
+		if silent := proof(t, injection.Evidence); silent.TookEffect {
+			t.Errorf("%s, seed %d: nobody talked, yet %q", f.Name(), seed, silent.Text)
+		}
 	}
 	c.talk()
-	if e := proof(t, injection.Evidence); !e.TookEffect {
-		t.Errorf("%s, seed %d: it took effect, yet %q", f.Name(), seed, e.Text)
+	if !isCountedAtHeal(f) {
+		if e := proof(t, injection.Evidence); !e.TookEffect {
+			t.Errorf("%s, seed %d: it took effect, yet %q", f.Name(), seed, e.Text)
+		}
 	}
 	mustHeal(t, injection)
 	if c.state() != healthy {
@@ -98,11 +105,13 @@ func TestWithoutEffectWithoutProof(t *testing.T) {
 			c.talk()
 			injection := strike(t, f, c, 1)
 			c.talk()
-			if e := proof(t, injection.Evidence); e.TookEffect {
-				t.Errorf("%s did nothing, yet %q", f.Name(), e.Text)
+			if !isCountedAtHeal(f) {
+				if e := proof(t, injection.Evidence); e.TookEffect {
+					t.Errorf("%s did nothing, yet %q", f.Name(), e.Text)
+				}
 			}
 			mustHeal(t, injection)
-			if slices.Contains([]string{"kill", "stop", "wipe"}, kindOf(f)) {
+			if slices.Contains([]string{"kill", "stop", "roll", "move", "wipe"}, kindOf(f)) || isCountedAtHeal(f) {
 				if e := proof(t, injection.EvidenceAfterHeal); e.TookEffect {
 					t.Errorf("%s did nothing, yet after the heal %q", f.Name(), e.Text)
 				}

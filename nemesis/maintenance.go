@@ -9,7 +9,7 @@ import (
 
 // maintenances is what operators do to a healthy cluster. The gaps let a node rejoin before the next one leaves.
 var maintenances = serverStyle{
-	faults: []harness.Fault{Roll(One), Roll(One)},
+	faults: []harness.Fault{Roll(One), Move(One)},
 	kinds:  2, durations: []float64{0.01, 0.2}, gaps: []float64{0.6, 1},
 }
 

@@ -97,8 +97,8 @@ func TestCatalogue(t *testing.T) {
 		names = append(names, k.Name)
 	}
 	if !slices.Equal(names, []string{
-		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "move", "wipe", "unplug", "flip", "truncate",
-		"slow", "loss", "throttle", "reset", "fill", "hang", "eio", "squeeze", "clock", "leave", "admin", "interrupt", "upgrade",
+		"partition", "refuse", "clients", "flap", "swizzle", "stagger", "pause", "stall", "kill", "stop", "roll", "move", "wipe", "unplug",
+		"flip", "truncate", "slow", "loss", "throttle", "reset", "disconnect", "fill", "hang", "eio", "squeeze", "clock", "leave", "admin", "interrupt", "upgrade",
 	}) {
 		t.Errorf("the kinds are %q", names)
 	}

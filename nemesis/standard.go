@@ -113,6 +113,9 @@ func (s *Standard) addForCluster(about harness.About, untilFailover time.Duratio
 	for _, g := range append([]group{served}, others...) {
 		s.addRollingRestart(g)
 	}
+	for _, g := range append([]group{served}, others...) {
+		s.addNewAddress(g, about)
+	}
 }
 
 // addInTurn gives every node of a role each fault. One of them may be the primary that the served role depends on, as a database is for an
@@ -136,6 +139,16 @@ func (s *Standard) addRollingRestart(g group) {
 	for range g.size {
 		s.addExtra(briefOutage, Roll(g.targets(One)))
 	}
+}
+
+// addNewAddress moves all nodes of a group together, because a node that moves alone can still call its peers. It moves only one if an
+// operator would have to restart the group.
+func (s *Standard) addNewAddress(g group, about harness.About) {
+	if g.size == 1 || about.ManualRecovery != "" {
+		s.addExtra(briefOutage, Move(g.member()))
+		return
+	}
+	s.addExtra(briefOutage, Move(g.targets(AllNodes)))
 }
 
 // powerLoss returns [Unplug], or else [Kill] if the runtime lacks that.
@@ -245,7 +258,7 @@ func (s Standard) ExpectedTime() time.Duration {
 	for _, step := range s.round {
 		total += step.expected + pacing.Rest(s.failover)
 		switch step.fault.(type) {
-		case kill, unplug, stop, roll:
+		case kill, unplug, stop, roll, move:
 			total += max(s.startup, time.Second)
 		}
 	}

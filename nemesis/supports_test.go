@@ -76,7 +76,10 @@ func TestSupportsSaysWhy(t *testing.T) {
 // TestCheckPrototype checks that a prototype is rejected for the faults that some runtime lacks, and for the same reason as
 // a running cluster.
 func TestCheckPrototype(t *testing.T) {
-	restricted := []string{"flip", "truncate", "stop", "wipe", "fill", "unplug", "hang", "eio", "squeeze", "clock", "refuse", "clients", "leave", "stall", "admin", "interrupt", "upgrade", "move"}
+	restricted := []string{
+		"flip", "truncate", "stop", "wipe", "fill", "unplug", "hang", "eio", "squeeze", "clock", "refuse", "clients", "leave", "stall", "admin",
+		"interrupt", "upgrade", "move", "roll", "disconnect",
+	}
 	node := killableNode{"n1", nil}
 	cluster := bare{[]harness.Node{node}}
 	prototype := harness.Prototype{Cluster: cluster, Node: node}

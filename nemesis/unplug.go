@@ -59,14 +59,14 @@ func (u unplug) Prepare(env *harness.Env) { env.DisksForget = true }
 func (unplug) requirement() requirement { return nodeRequirement(harness.DiskForgetter.CanForget) }
 
 func (u unplug) Supports(cluster harness.Cluster) error {
+	var cannotFreeze error
 	if u.freezesFirst {
-		if err := supportsPausing(u.Name(), cluster); err != nil {
-			return err
-		}
+		cannotFreeze = supportsPausing(u.Name(), cluster)
 	}
 	return cmp.Or(
 		needNodes[harness.Killer](u.Name(), cluster),
 		checkRequirement(u, u.targets.scope(cluster)),
+		cannotFreeze,
 		u.targets.supports(u.Name(), cluster),
 	)
 }

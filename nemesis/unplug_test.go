@@ -42,3 +42,22 @@ func TestAPowerLossDiscardsNothingOnlyIfEveryNodeSaysSo(t *testing.T) {
 		})
 	}
 }
+
+func TestAFrozenNodeTakesRequestsBeforeItLosesPower(t *testing.T) {
+	fault, err := nemesis.Parse(nemesis.All(), "unplug:n1:frozen")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(3)
+		n := c.node("n1")
+		during := make(chan harness.RunState, 1)
+		time.AfterFunc(time.Second, func() { during <- n.state })
+
+		injection := strike(t, fault, c, 1)
+		if state := <-during; state != harness.Paused || n.state != harness.Dead || n.wipes != 1 {
+			t.Errorf("the node was %v, and is now %+v", state, n)
+		}
+		mustHeal(t, injection)
+	})
+}

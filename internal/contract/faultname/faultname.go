@@ -72,6 +72,9 @@ var actionPattern = regexp.MustCompile(`^[a-z][a-z_-]*$`)
 
 // Action returns the kind, with the command or the process if the name has one: "interrupt:compact", "kill".
 func (n Name) Action() string {
+	if n.Kind == "unplug" { // a frozen node loses the same writes, so the history of nightly runs keeps one name
+		return n.Kind
+	}
 	if word, _, _ := strings.Cut(n.Argument, ":"); actionPattern.MatchString(word) {
 		return n.Kind + ":" + word
 	}

@@ -23,8 +23,9 @@ import (
 // inProcess is a host whose nodes are listeners of the test. Every port of a node leads to its listener.
 type inProcess struct {
 	nodes.Host // a cluster without faults needs no other methods
-	job        nodes.Job
-	listeners  []net.Listener
+	injector.Simulator
+	job       nodes.Job
+	listeners []net.Listener
 }
 
 func (h *inProcess) Open(_ context.Context, job nodes.Job) (map[string]string, error) {

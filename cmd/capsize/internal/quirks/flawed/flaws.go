@@ -19,6 +19,7 @@ const (
 	ReconnectsOnce     Flaw = "reconnects-once"      // it stops following after its second outage
 	NeverResubscribes  Flaw = "never-resubscribes"   // it stops following when a long-lived connection breaks
 	ResolvesOnce       Flaw = "resolves-once"        // it keeps the address that the primary had at its first connection
+	ResendsWrites      Flaw = "resends-writes"       // it forwards a write again if its connection breaks
 	ExpiresWithClients Flaw = "expires-with-clients" // it stops following when the sessions of its clients expire
 	BlamesThePrimary   Flaw = "blames-the-primary"   // it promotes itself after a long silence, even if it was the one that stalled
 )

@@ -105,6 +105,11 @@ func (f *follower) write(r record) error {
 		return orIfLate(forward, reject)
 	case f.flaw == RejectsSlowSyncs: // the primary has the timeout, and its own clients may all be blocked in reads
 		return forward()
+	case f.flaw == ResendsWrites:
+		if forward() == nil {
+			return nil
+		}
+		return forward()
 	case f.flaw == RetriesLateWrites:
 		return orIfLate(forward, forward)
 	case f.flaw == AcknowledgesLateWrites:

@@ -8,7 +8,7 @@ last_lookup = None
 def find_redis():
     global last_lookup
     try:
-        address = socket.gethostbyname("redis")
+        address = socket.getaddrinfo("redis", 6379)[0][4][0]  # queries both kinds of address at once
         lookup = f"redis is at {address}, which is called {socket.gethostbyaddr(address)[0]}"
     except OSError:
         address, lookup = None, "redis does not resolve"

@@ -1,0 +1,3 @@
+compose: address.compose.yaml
+calls:
+  browse: GET /products

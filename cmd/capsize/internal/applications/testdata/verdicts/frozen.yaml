@@ -1,0 +1,5 @@
+compose: frozen.compose.yaml
+calls:
+  job: |
+    PUT /jobs/{value}
+    until GET /jobs/{value} -> /true/

@@ -1,0 +1,9 @@
+name: impatient
+services:
+  api:
+    extends: {file: base.yaml, service: python}
+    command: python3 /app/impatient.py api
+    depends_on: {db: {condition: service_healthy}}
+    ports: ["8080"]
+  db:
+    extends: {file: base.yaml, service: redis}

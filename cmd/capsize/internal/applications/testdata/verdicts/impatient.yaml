@@ -1,0 +1,3 @@
+compose: impatient.compose.yaml
+calls:
+  browse: GET /products
