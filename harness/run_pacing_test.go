@@ -134,3 +134,17 @@ func TestAnOptionalPacedFaultMayOnlyBeUnsupported(t *testing.T) {
 		}
 	}
 }
+
+type moveFault struct{ fakeFault }
+
+func (moveFault) Name() string { return "move:all" }
+
+func TestFixedAddressesAreNotedButLeaveTheVerdictComplete(t *testing.T) {
+	test := pacedTest(t, outageUntil(0))
+	fault := moveFault{fakeFault{refuse: errors.New("its address is fixed")}}
+	test.Nemesis[0].(script)[0] = Strike{For: sec, Fault: fault, Paced: true, Optional: true}
+	res, err := inBubble(t, test)
+	if err != nil || res.Verdict != Valid || len(res.NeverInjected) > 0 || !strings.Contains(strings.Join(res.Notes, " "), "its address is fixed") {
+		t.Errorf("%s without %q, notes %q, error %v", res.Verdict, res.NeverInjected, res.Notes, err)
+	}
+}

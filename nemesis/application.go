@@ -15,6 +15,9 @@ const replicaPauses = 5
 // pauseJitter varies the long faults with the seed, so that they do not always end at the same phase of a periodic job.
 const pauseJitter = time.Second
 
+// crashOutage outlasts the default timeout of a request. Only then can the grid tell work that is pending from a request that hangs.
+const crashOutage = 6 * time.Second
+
 // The durations of the outage that outlasts clients' limits of reconnection. Common limits are 20 to 30 s. The NATS client for Go has two
 // minutes, for which only a simulation has the time.
 const (
@@ -40,7 +43,7 @@ func (s *Standard) addForApplication(about harness.About, runtime string, untilF
 		s.addLongOutages(g, untilFailover, Pause(g.member()))
 	}
 	for _, g := range users {
-		s.add(pacing.Observation, Kill(g.member()))
+		s.round = append(s.round, step{fault: Kill(g.member()), limit: crashOutage, expected: crashOutage})
 		s.addRollingRestart(g)
 	}
 

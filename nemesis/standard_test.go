@@ -83,12 +83,12 @@ func TestTheStandardFaultsVisitEveryServiceOfAnApplication(t *testing.T) {
 	workers := harness.Role{Name: "worker", Nodes: []string{"worker1", "worker2"}}
 	pair := []string{"db1", "db2"}
 	for want, roles := range map[string]harness.Roles{
-		"pause:db/12s kill:api/3s stop:api/1s kill:worker/3s roll:worker.one/1s roll:worker.one/1s " +
+		"pause:db/12s kill:api/6s stop:api/1s kill:worker/6s roll:worker.one/1s roll:worker.one/1s " +
 			"kill:db/1s disconnect:db/3s unplug:db:frozen/3s pause:api/12s " + strings.Repeat("pause:worker/12s ", 5) +
 			"kill:db/35s partition:db/12s move:db/1s": {api, workers, {Name: "db", Nodes: []string{"db"}}},
-		"pause:db.L/18s kill:api/3s stop:api/1s kill:db.L/1s disconnect:db.L/3s unplug:db.L:frozen/3s kill:db.L/18s pause:api/12s " +
+		"pause:db.L/18s kill:api/6s stop:api/1s kill:db.L/1s disconnect:db.L/3s unplug:db.L:frozen/3s kill:db.L/18s pause:api/12s " +
 			"kill:db.all/35s partition:db.L/18s move:db.all/1s": {api, {Name: "db", Nodes: pair, HasLeader: true}},
-		"pause:db/18s pause:db/18s kill:api/3s stop:api/1s kill:db/1s disconnect:db/3s unplug:db:frozen/3s kill:db/18s kill:db/18s " +
+		"pause:db/18s pause:db/18s kill:api/6s stop:api/1s kill:db/1s disconnect:db/3s unplug:db:frozen/3s kill:db/18s kill:db/18s " +
 			"pause:api/12s kill:db.all/35s partition:db/18s partition:db/18s move:db.all/1s": {api, {Name: "db", Nodes: pair}},
 	} {
 		standard := standardFor(harness.About{Roles: roles, Application: &harness.Application{Dependencies: []string{"db"}}}, 0)
@@ -119,7 +119,7 @@ func TestThePartitionOfAShardsPrimaryOutlastsItsFailover(t *testing.T) {
 func TestAShortTimeLimitKeepsTheFaultsThatFindTheMost(t *testing.T) {
 	roles := harness.Roles{{Name: "api", Nodes: []string{"api"}, ServesClients: true}, {Name: "db", Nodes: []string{"db"}}}
 	standard := standardFor(harness.About{Roles: roles, Application: &harness.Application{Dependencies: []string{"db"}}}, 0)
-	const want = "pause:db/12s kill:api/3s kill:db/1s unplug:db:frozen/3s pause:api/12s kill:db/12s partition:db/12s "
+	const want = "pause:db/12s kill:api/6s kill:db/1s unplug:db:frozen/3s pause:api/12s kill:db/12s partition:db/12s "
 
 	got := ""
 	for _, s := range standard.Plan(nil, standard.ShortestTime()) {

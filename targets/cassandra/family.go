@@ -59,7 +59,7 @@ func family() *product.Family {
 		},
 		JoinTime:    2 * time.Minute, // it waits twice for 30 s, and twice for gossip to settle
 		CannotWipe:  cannotWipe,
-		CannotMove:  "Cassandra's ring, its gossip and its drivers identify each node by IP address",
+		CannotMove:  func(product.Launch) string { return identifiedByAddress },
 		Login:       login,
 		Examine:     examine,
 		IsRejection: func(err error) bool { return hasCode(err, gocql.ErrCodeCredentials) },
@@ -112,3 +112,5 @@ func followLink(dir string) string {
 	}
 	return dir
 }
+
+const identifiedByAddress = "Cassandra's ring, its gossip and its drivers identify each node by IP address"

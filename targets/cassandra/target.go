@@ -50,6 +50,7 @@ func (s setting) layout() datastore.Layout {
 		CheckOption: checkOption, Virtual: true, Failover: failover, Syntax: s.syntax,
 		Adjust: func(spec *nodes.Spec) {
 			own := ring{access: nodes.Access{Port: port}, levelFor: func(harness.Workload) gocql.Consistency { return s.level }}
+			spec.CannotMove = identifiedByAddress
 			spec.Form = own.form
 			spec.Dial = own.dial
 			spec.Current = own.repairUnlessConverging

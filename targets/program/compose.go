@@ -344,6 +344,9 @@ func (np *nodePlan) projectRoles(p *project.Project, members harness.Roles, env 
 	for i, role := range roles[1:] {
 		roles[1+i].Spec.Harmless = inspect.HarmlessFor(p, role.Nodes, builtin.Protocols())
 	}
+	for i, role := range roles {
+		roles[i].Spec.CannotMove = cmp.Or(role.Spec.CannotMove, inspect.CannotMove(p, role.Nodes, builtin.Protocols()))
+	}
 	return roles
 }
 
@@ -355,7 +358,6 @@ func (np *nodePlan) projectSpec(p *project.Project, env harness.Env) nodes.Spec 
 	spec.CurrentUnderLoad = true // a protocol has to allow for the writes of the project's own applications
 	if family := np.clients.Protocol().Family; family != nil {
 		spec.CannotWipe = family.CannotWipe
-		spec.CannotMove = cmp.Or(spec.CannotMove, family.CannotMove)
 	}
 	return spec
 }

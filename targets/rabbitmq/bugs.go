@@ -28,10 +28,11 @@ func knownBugs() []harness.KnownBug {
 		// It comes last because the first match counts, and its warning can accompany the other failures to recover.
 		Title: "RabbitMQ loses new queues", Page: "docs/evidence/rabbitmq.md",
 		Versions: []string{"3.10.8", "4.0.5"}, Guarantee: harness.Durable,
-		Conditions: "all nodes lose power within seconds of a queue's declaration",
+		Conditions: "all nodes lose power or are killed within seconds of a queue's declaration",
 		Realism:    harness.WithRealProcesses,
 		Signature: harness.Signature{
-			Anomalies: []string{harness.LostWrite, "unreadable key", "no recovery"}, Faults: []string{"unplug"}, Log: "name_not_registered",
+			Anomalies: []string{harness.LostWrite, "unreadable key", "no recovery"}, Faults: []string{"unplug", "kill", "move"},
+			Log: "name_not_registered",
 		},
 	}}
 }

@@ -40,7 +40,19 @@ func family() *known.Family {
 		Login:       loginOf,
 		Examine:     examine,
 		IsRejection: isRejection,
+		CannotMove:  cannotMove,
 	}
+}
+
+const identifiedByAddress = "the nodes of a Redis Cluster meet and remember each other by IP address"
+
+// cannotMove recognizes cluster mode. Bitnami's image for it takes the list of members from a variable.
+func cannotMove(l known.Launch) string {
+	const directive = "cluster-enabled"
+	if cmp.Or(flagOf(l, directive), configured(l, directive)) == "yes" || l.Variable("REDIS_NODES", "VALKEY_NODES") != "" {
+		return identifiedByAddress
+	}
+	return ""
 }
 
 // isRejection recognizes a missing password, a wrong one, and the protected mode.

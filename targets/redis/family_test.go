@@ -117,3 +117,19 @@ func TestExamineReportsARefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyClusterModeNeedsFixedAddresses(t *testing.T) {
+	for _, c := range []struct {
+		launch  known.Launch
+		isFixed bool
+	}{
+		{launch([]string{"redis-server", "/etc/redis.conf"}), false},
+		{launch([]string{"redis-server", "--cluster-enabled", "no"}), false},
+		{launch([]string{"redis-server", "--cluster-enabled", "yes"}), true},
+		{launch(nil, "REDIS_NODES=a b c"), true},
+	} {
+		if why := cannotMove(c.launch); (why != "") != c.isFixed {
+			t.Errorf("%q with %v: got %q", c.launch.Args, c.launch.Env, why)
+		}
+	}
+}

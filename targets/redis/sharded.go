@@ -37,7 +37,7 @@ func (p product) clusterLayout() datastore.Layout {
 	l.Adjust = func(spec *nodes.Spec) {
 		spec.MinNodes = 2 * shards
 		spec.CannotWipe = "a cluster node with an empty disk has a new ID, and cannot rejoin until an operator adds it"
-		spec.CannotMove = "the nodes of a cluster meet and remember each other by IP address"
+		spec.CannotMove = identifiedByAddress
 		spec.Form = formCluster
 		spec.Current = clusterCurrent // every node must know all the others
 		spec.CurrentUnderLoad = true

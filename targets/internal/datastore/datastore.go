@@ -66,7 +66,6 @@ func Target(p nodes.Protocol, l Layout) containers.Target {
 	spec.Ports = append([]int{p.Port}, l.OtherPorts...)
 	spec.Data = Data
 	spec.CannotWipe = p.Family.CannotWipe
-	spec.CannotMove = p.Family.CannotMove
 	spec.LeaderOptional = false // the nodes are known to form one cluster
 	if l.Adjust != nil {
 		l.Adjust(&spec)

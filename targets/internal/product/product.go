@@ -33,10 +33,11 @@ type Family struct {
 	SharesAdmin bool
 	// JoinTime is how long a server with the vendor's timeouts may need to join a new cluster, if they can only join one after another.
 	JoinTime time.Duration
-	// CannotWipe, CannotMove and Harmless are as in nodes.Spec.
+	// CannotWipe and Harmless are as in nodes.Spec.
 	CannotWipe string
-	CannotMove string
 	Harmless   []string
+	// CannotMove returns the nodes.Spec.CannotMove of a server. It is nil if the servers can always address each other by name.
+	CannotMove func(Launch) string
 	// Login returns the login that the configuration of a server implies, or the zero value.
 	Login func(Launch) Login
 	// Examine asks a server what it is. It is repeated after an error, and may be called before the cluster has formed.
