@@ -102,10 +102,11 @@ func TestTheDefaultsFindThePublishedBugsOfJobQueues(t *testing.T) {
 	}{
 		// The worker hangs after Redis has restarted.
 		{library: "celery", version: "5.3.6", findings: []string{"stalled work"}},
-		// The worker waits on a half-open connection after Redis has lost power.
-		{library: "celery", version: "5.5.3", findings: []string{"stalled work"}},
+		// All of the API's producers wait on half-open connections after a frozen Redis has lost power.
+		{library: "celery", version: "5.5.3", findings: []string{"no recovery"}},
 		{library: "celery", version: "5.5.3", variables: "KEEPALIVE=1"},
-		{library: "celery", version: "5.7.0"},
+		{library: "celery", version: "5.7.0", findings: []string{"no recovery"}},
+		{library: "celery", version: "5.7.0", variables: "KEEPALIVE=1"},
 		// The worker exits while Redis is down.
 		{library: "rq", version: "1.7.0", variables: "RESTART=no", findings: []string{"crash"}},
 		{library: "rq", version: "1.7.0", variables: "KEEPALIVE=1", note: "restart policy"},

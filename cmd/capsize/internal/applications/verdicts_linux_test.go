@@ -39,11 +39,11 @@ var verdictCases = []verdictCase{
 	{plan: "votes", exit: exitcode.Violation, says: []string{"every accepted vote is counted", "first failed after"}, hasFix: true},
 	{plan: "early", exit: exitcode.Violation, says: []string{"the traffic from worker to db had stopped", "until of order never had to wait"}},
 	{plan: "early", variables: "FIXED=1", exit: exitcode.Unknown, says: []string{"never had to wait, not even while worker was down"}},
-	{plan: "bypass", variables: "COOLDOWN=300", exit: exitcode.Valid, says: []string{"recovery was complete only 4 min", "again after 5 later faults"}},
-	{plan: "standby", exit: exitcode.Valid, says: []string{"under 14 faults"}},
-	{plan: "breaker", exit: exitcode.Valid, says: []string{"under 8 faults"}},
+	{plan: "bypass", variables: "COOLDOWN=300", exit: exitcode.Valid, says: []string{"recovery was complete only 4 min", "again after 6 later faults"}},
+	{plan: "standby", exit: exitcode.Valid, says: []string{"under 17 faults"}},
+	{plan: "breaker", exit: exitcode.Valid, says: []string{"under 10 faults"}},
 	{plan: "sweeper", exit: exitcode.Valid, says: []string{"recovered late"}},
-	{plan: "bucket", exit: exitcode.Valid, says: []string{"changes even without faults", "under 8 faults"}},
+	{plan: "bucket", exit: exitcode.Valid, says: []string{"changes even without faults", "under 10 faults"}},
 	{plan: "restarts", exit: exitcode.Valid, says: []string{"with code 0", "after pause:db"}},
 }
 
