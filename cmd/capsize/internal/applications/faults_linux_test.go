@@ -8,25 +8,30 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
-// Each plan in testdata/verdicts passes the default faults that precede its own, which its verdict must name.
+// faultCase is a plan in testdata/verdicts that passes the default faults before its own, and the words with which its verdict names that.
+type faultCase struct{ plan, says string }
+
+// The first cases run in every change, and the others in the nightly tier.
+var faultCases = []faultCase{
+	{"truncated", "first failed after disconnect:db"},
+	{"deploy", "first failed after stop:worker"},
+	{"impatient", "after kill:db healed"},
+
+	{"resent", "first failed after disconnect:db"},
+	{"frozen", "after unplug:db:frozen healed"},
+	{"address", "after move:db healed"},
+}
+
 func TestEachDefaultFaultHasABugThatNeedsIt(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
-	for _, c := range []struct{ plan, says string }{
-		{"deploy", "first failed after stop:worker"},
-		{"resent", "first failed after disconnect:db"},
-		{"truncated", "first failed after disconnect:db"},
-		{"frozen", "after unplug:db:frozen healed"},
-		{"impatient", "after kill:db healed"},
-		{"address", "after move:db healed"},
-	} {
+	for _, c := range testtier.Sweep(faultCases[:3], faultCases) {
 		t.Run(c.plan, func(t *testing.T) {
 			t.Parallel()
 			p := newProject(t, "testdata/verdicts")
 			command := simulate + " --rate 10 " + c.plan + ".yaml"
-			p.run(command, exitcode.Violation)
-			if reason := p.latestResults().Reason; !strings.Contains(reason, c.says) {
-				t.Errorf("the reason is %q, want %q in it", reason, c.says)
+			if output := flatten(p.run(command, exitcode.Violation)); !strings.Contains(output, c.says) {
+				t.Errorf("the output lacks %q", c.says)
 			}
 			if testtier.IsNightly() {
 				p.run("FIXED=1 "+command, exitcode.Valid)

@@ -84,7 +84,7 @@ var goRuntimes = []runtime{
 
 // unsupportedFaults has the kinds of fault that each runtime must refuse.
 var unsupportedFaults = map[string][]string{
-	"in-process": {"stall", "unplug", "flip", "truncate", "eio", "squeeze", "upgrade", "move"},
+	"in-process": {"stall", "unplug", "flip", "truncate", "eio", "squeeze", "upgrade", "move", "disconnect"},
 	"local": {
 		"refuse", "clients", "stall", "stop", "wipe", "unplug", "flip", "truncate", "loss", "throttle", "fill", "hang", "eio", "squeeze", "clock",
 		"leave", "admin", "interrupt", "upgrade", "move", "roll", "disconnect",

@@ -28,10 +28,10 @@ func localDatagrams(see observer) {
 	}
 	must(client.WriteTo([]byte("first"), server.LocalAddr()))
 	must(client.WriteTo([]byte("second"), server.LocalAddr()))
-	for range 3 {
+	for _, which := range []string{"first", "second", "missing"} {
 		var size int
 		check(must(server.SyscallConn()).Control(func(fd uintptr) { size = must(unix.IoctlGetInt(int(fd), unix.TIOCINQ)) }))
-		see("size of the next", size)
+		see("size of the "+which+" datagram", size)
 		if size > 0 {
 			must(readSome(server, size))
 		}
