@@ -201,6 +201,7 @@ func (c *ableCluster) AddMember(ctx context.Context, name string) error {
 
 type ableNode struct {
 	simulatedNode
+	moves  atomic.Int32
 	bug    string
 	limit  int64 // size of the disk
 	stalls atomic.Int32

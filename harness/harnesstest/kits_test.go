@@ -21,7 +21,8 @@ import (
 func TestOurFaults(t *testing.T) {
 	testtier.System(t)
 	beyondRaft := []string{
-		"throttle", "fill", "squeeze", "unplug", "eio", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade",
+		"throttle", "fill", "squeeze", "unplug", "eio", "clock", "stall", "flip", "truncate", "admin", "interrupt", "upgrade", "move",
+		"disconnect",
 	}
 	for _, kind := range nemesis.All() {
 		for _, name := range testtier.Sweep(kind.Examples[:1], kind.Examples) {

@@ -9,8 +9,9 @@
 //   - A node is a pod that consists of a sandbox container and one container for each of the node's processes. The processes join the
 //     sandbox's network namespace, so they keep their address, hostname and published ports when they are killed, restarted, paused
 //     or recreated (pod.go, process.go).
-//   - The sandbox image contains only a small program, the agent (package agent). The agent has a read-only file system, and its only
-//     capability is NET_ADMIN in its own network namespace. Commands to the agent require a secret that only the harness and Docker know.
+//   - The sandbox image contains only a small program, the agent (package agent). Its file system is read-only unless nodes may move,
+//     and its only capabilities are NET_ADMIN and NET_RAW in its own network namespace. Commands to the agent require a secret that only the
+//     harness and Docker know.
 //   - A node's data is on a volume, which [nodes.Node.Wipe] empties. If Env.DiskLimit is set, the volumes are in memory and can be
 //     filled. If Env.DisksForget is set, an additional container for each node mounts a file system that simulates power loss
 //     (disk.go).

@@ -119,7 +119,7 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 		ConfigModifier: func(config *container.Config) { config.Hostname = node },
 		HostConfigModifier: func(host *container.HostConfig) {
 			host.PortBindings = published
-			confine(host, "NET_ADMIN")
+			confine(host, "NET_ADMIN", "NET_RAW")
 			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
 				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
 			}

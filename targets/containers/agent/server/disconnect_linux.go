@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -26,7 +27,7 @@ const disconnectQueue = testQueue - 1
 // once, and could reach the client's process first.
 const silenceAfterEnd = 200 * time.Millisecond
 
-// disconnector ends connections by rewriting a segment of the server into a FIN or an RST, and destroying the server's socket.
+// disconnector ends connections by sending a FIN or an RST in place of a segment of the server, and destroying the server's socket.
 type disconnector struct {
 	queues *queues
 
@@ -34,8 +35,13 @@ type disconnector struct {
 	plan     *disconnect.Plan // nil unless the fault is active
 	ports    []uint16         // on which the node listened when the fault began
 	choosers map[netip.Addr]*disconnect.Chooser
-	endedAt  map[connection]time.Time
+	ended    map[connection]endedConnection
 	counts   disconnect.Counts
+}
+
+type endedConnection struct {
+	at   time.Time
+	last segment // which the agent has sent, and which passes through the queue too
 }
 
 func openDisconnector() (*disconnector, error) {
@@ -60,7 +66,7 @@ func (d *disconnector) begin(plan disconnect.Plan, ports []uint16) error {
 	d.plan = &plan
 	d.ports = ports
 	d.choosers = map[netip.Addr]*disconnect.Chooser{}
-	d.endedAt = map[connection]time.Time{}
+	d.ended = map[connection]endedConnection{}
 	d.counts = disconnect.Counts{}
 	return nil
 }
@@ -91,8 +97,10 @@ func (d *disconnector) handle(p packet) {
 		d.queues.decide(p, true)
 		return
 	}
-	if time.Since(d.endedAt[s.connection]) < silenceAfterEnd {
-		d.queues.decide(p, false)
+	ended := d.ended[s.connection]
+	isOwn := bytes.Equal(s.tcp(), ended.last.tcp())
+	if isOwn || time.Since(ended.at) < silenceAfterEnd {
+		d.queues.decide(p, isOwn)
 		return
 	}
 	if d.plan == nil || len(s.data()) == 0 {
@@ -109,13 +117,19 @@ func (d *disconnector) handle(p packet) {
 	if ending == disconnect.Close {
 		flags = flagFIN | flagPSH | flagACK
 	}
-	d.queues.replace(p, s.truncated(delivered, flags))
+	last := s.truncated(delivered, flags)
+	if err := last.send(); err != nil {
+		fmt.Fprintln(os.Stderr, "end a connection:", err)
+		d.queues.decide(p, true)
+		return
+	}
+	d.queues.decide(p, false)
 	d.counts[ending]++
 
 	if _, err := destroySockets(func(local, remote netip.AddrPort) bool { return connection{local, remote} == s.connection }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 	}
-	d.endedAt[s.connection] = time.Now()
+	d.ended[s.connection] = endedConnection{time.Now(), last}
 }
 
 func (d *disconnector) chooserFor(peer netip.Addr) *disconnect.Chooser {
@@ -197,7 +211,7 @@ func (a *agent) startDisconnector() string {
 	return ""
 }
 
-// testDisconnector closes a connection over the loopback early. Some kernels let no process in a user namespace change a packet.
+// testDisconnector closes a connection over the loopback early, which needs raw sockets.
 func testDisconnector(d *disconnector, t *table, queuing func(queue uint16) expr.Any) error {
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -226,12 +240,13 @@ func testDisconnector(d *disconnector, t *table, queuing func(queue uint16) expr
 	if _, err := io.WriteString(server, "ab"); err != nil {
 		return err
 	}
+	_ = server.(*net.TCPConn).CloseWrite() // so that a failure shows at once; the socket may have been destroyed
 	_ = client.SetReadDeadline(time.Now().Add(disconnectTestTimeout))
 	if received, err := io.ReadAll(client); err != nil || string(received) != "a" {
-		return errors.New("the kernel did not deliver a changed packet")
+		return errors.New("the kernel did not deliver a packet from a raw socket (requires CAP_NET_RAW)")
 	}
 	return nil
 }
 
-// disconnectTestTimeout allows for a busy host. A kernel that refuses the change delays the start of the agent by this much.
+// disconnectTestTimeout allows for a busy host.
 const disconnectTestTimeout = 3 * time.Second

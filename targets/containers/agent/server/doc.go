@@ -1,5 +1,5 @@
 // Package server implements the agent, which runs inside a node and injects network faults there. [Serve] runs only on Linux, with
-// CAP_NET_ADMIN as its only capability. Package agent is the client.
+// CAP_NET_ADMIN and CAP_NET_RAW as its only capabilities. Package agent is the client.
 //
 // The agent is compiled into cmd/capsize-node, which should stay small and quick to build. It therefore imports only the capsize
 // packages clock, damage, disconnect, disk and nodelog.

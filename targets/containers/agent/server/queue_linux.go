@@ -176,20 +176,19 @@ func (p *packet) take(attributes []byte) (known bool) {
 }
 
 // decide lets one packet pass, or drops it.
-func (q *queues) decide(p packet, pass bool) { q.send(queueVerdict, p, pass, nil) }
-
-// replace lets other bytes pass in place of a packet.
-func (q *queues) replace(p packet, content []byte) { q.send(queueVerdict, p, true, content) }
+func (q *queues) decide(p packet, pass bool) { q.send(queueVerdict, p, pass) }
 
 // decideUpTo does the same with the packet and all that were queued before it.
-func (q *queues) decideUpTo(p packet, pass bool) { q.send(queueVerdictBatch, p, pass, nil) }
+func (q *queues) decideUpTo(p packet, pass bool) { q.send(queueVerdictBatch, p, pass) }
 
-func (q *queues) send(message uint16, p packet, pass bool, replacement []byte) {
+func (q *queues) send(message uint16, p packet, pass bool) {
 	verdict := uint32(verdictDrop)
 	if pass {
 		verdict = verdictAccept
 	}
-	b := make([]byte, 4, unix.NLMSG_HDRLEN+4+unix.NLA_HDRLEN+8) // begins with its length
+	const length = unix.NLMSG_HDRLEN + 4 + unix.NLA_HDRLEN + 8
+	b := make([]byte, 0, length)
+	b = binary.NativeEndian.AppendUint32(b, length)
 	b = binary.NativeEndian.AppendUint16(b, unix.NFNL_SUBSYS_QUEUE<<8|message)
 	b = binary.NativeEndian.AppendUint16(b, unix.NLM_F_REQUEST)
 	b = append(b, make([]byte, 8)...) // sequence and port
@@ -198,13 +197,6 @@ func (q *queues) send(message uint16, p packet, pass bool, replacement []byte) {
 	b = binary.NativeEndian.AppendUint16(b, attributeVerdict)
 	b = binary.BigEndian.AppendUint32(b, verdict)
 	b = binary.BigEndian.AppendUint32(b, p.id)
-	if replacement != nil {
-		b = binary.NativeEndian.AppendUint16(b, uint16(unix.NLA_HDRLEN+len(replacement)))
-		b = binary.NativeEndian.AppendUint16(b, attributePayload)
-		b = append(b, replacement...)
-		b = append(b, make([]byte, -len(b)&3)...) // to a multiple of four
-	}
-	binary.NativeEndian.PutUint32(b, uint32(len(b)))
 	// This fails only if the packet is gone or the queue is closed, and then no verdict is needed.
 	_ = q.raw.Control(func(fd uintptr) {
 		_ = unix.Sendto(int(fd), b, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK})

@@ -2,6 +2,7 @@ package server
 
 import (
 	"encoding/binary"
+	"errors"
 	"net/netip"
 	"slices"
 
@@ -54,10 +55,11 @@ func parseSegment(packet []byte) (s segment, isWhole bool) {
 	return s, s.dataAt <= length
 }
 
+func (s segment) tcp() []byte  { return s.packet[s.tcpAt:] }
 func (s segment) data() []byte { return s.packet[s.dataAt:] }
 
-// truncated returns a copy of the packet with only the first bytes of its data, and with other TCP flags.
-func (s segment) truncated(size int, flags byte) []byte {
+// truncated returns a copy of the segment with only the first bytes of its data, and with other TCP flags.
+func (s segment) truncated(size int, flags byte) segment {
 	packet := slices.Clone(s.packet[:s.dataAt+size])
 	header, tcp := packet[:s.tcpAt], packet[s.tcpAt:]
 	if s.local.Addr().Is4() {
@@ -70,7 +72,21 @@ func (s segment) truncated(size int, flags byte) []byte {
 	tcp[flagsTCP] = flags
 	pseudoHeader := sumOfWords(s.local.Addr().AsSlice()) + sumOfWords(s.remote.Addr().AsSlice()) + unix.IPPROTO_TCP + uint32(len(tcp))
 	setChecksum(tcp, checksumTCP, pseudoHeader)
-	return packet
+	s.packet = packet
+	return s
+}
+
+// send uses a raw socket, because the kernel lets no process in a user namespace change a queued packet.
+func (s segment) send() error {
+	family, to := unix.AF_INET6, unix.Sockaddr(&unix.SockaddrInet6{Addr: s.remote.Addr().As16()})
+	if s.remote.Addr().Is4() {
+		family, to = unix.AF_INET, &unix.SockaddrInet4{Addr: s.remote.Addr().As4()}
+	}
+	fd, err := unix.Socket(family, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW)
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.Sendto(fd, s.packet, 0, to), unix.Close(fd))
 }
 
 // setChecksum stores the Internet checksum (RFC 1071) of some bytes in them. extra is the sum of what else it covers.
