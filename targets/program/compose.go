@@ -397,8 +397,12 @@ func (np *nodePlan) serviceProcess(c *project.Container, m nodes.Member, servesC
 	return server
 }
 
-// explainProject adds advice to the error of a project that did not start, if the servers have refused the login.
+// explainProject adds advice to the error of a project that did not start, if its script has failed or the servers have refused the login.
 func (np *nodePlan) explainProject(err error) error {
+	if errors.As(err, new(formedError)) && remedy.Of(err) == "" {
+		return advice.Error{Err: err}.Tryf("%s", correctFormedScript)
+	}
+
 	failure, ok := errors.AsType[interface {
 		error
 		startupFailure

@@ -24,6 +24,8 @@ type startupFailure interface {
 	Log() string   // the last lines that the node's processes wrote
 }
 
+var correctFormedScript = remedy.Plain(`correct the "formed" script, which failed each time that it was run`)
+
 // remedy returns advice for the common reasons why a program does not serve in a node, or nil if the cause is unknown.
 // It matches only text that the server or the operating system wrote.
 func (t *target) remedy(err error, files named) remedy.Text {
@@ -63,7 +65,7 @@ func (t *target) remedy(err error, files named) remedy.Text {
 	case exited && exit.ExitCode() == 0:
 		return remedy.Plain("run the server in the foreground, not as a daemon")
 	case errors.As(err, new(formedError)) && !mentions(log, "no such file") && !missingCommand.MatchString(log):
-		return remedy.Plain(`correct the "formed" script, which failed each time that it was run`)
+		return correctFormedScript
 	case mentions(response, "tls handshake failed", "tls: "):
 		return remedy.Textf("check that the server's port expects TLS, that the CA in %s has issued its certificate, "+
 			"and whether it needs a client certificate",

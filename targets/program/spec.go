@@ -88,7 +88,7 @@ func (np *nodePlan) specWith(server func(nodes.Member, named) nodes.Process, fil
 
 	spec := np.clients.Spec(clients.Cluster{
 		Joins: np.joins(), Event: env.Event,
-		RunFormed: func(ctx context.Context, c *nodes.Cluster) error { return np.form(ctx, c, files) },
+		RunFormed: func(ctx context.Context, c *nodes.Cluster) error { return np.form(ctx, c, files, progressOf(env)) },
 		Shell: func(ctx context.Context, n *nodes.Node, script string) (string, error) {
 			of := np.on(n.Member())
 			return n.Shell(ctx, of.Fill(script), np.environment(of, files))
@@ -153,7 +153,7 @@ type formedError struct{ error }
 func (e formedError) Unwrap() error { return e.error }
 
 // form runs the "formed" script on the first node when all servers listen, and again until it succeeds or a program of it cannot be run.
-func (np *nodePlan) form(ctx context.Context, c *nodes.Cluster, files named) error {
+func (np *nodePlan) form(ctx context.Context, c *nodes.Cluster, files named, progress func(string)) error {
 	of := np.on(c.Members()[0].Member())
 	command := nodes.Process{Command: []string{"/bin/sh", "-ec", of.Fill(np.plan.Formed)}, Env: np.environment(of, files)}
 
@@ -173,6 +173,7 @@ func (np *nodePlan) form(ctx context.Context, c *nodes.Cluster, files named) err
 		err = fmt.Errorf(`the "formed" script failed: %w`, err)
 		if exited {
 			failed = formedError{err}
+			progress(fmt.Sprintf(`repeating the "formed" script, which exits with code %d`, exit.Code))
 		}
 		failed = cmp.Or(failed, err) // an attempt that was cut short says less than an earlier one
 		if exit.Code == exitNotFound || exit.Code == exitNotExecutable {

@@ -16,14 +16,10 @@ const (
 
 // The mistakes end the run before the load, so that no runtime has to wait for the work to settle.
 func TestACheckRunsAlikeInEveryRuntime(t *testing.T) {
-	for _, runtime := range []string{harness.VirtualRuntime, harness.NativeRuntime, harness.ContainerRuntime} {
-		t.Run(runtime, func(t *testing.T) {
-			if runtime != harness.VirtualRuntime {
-				testtier.Nightly(t)
-			}
-			w := newWorkspace(t, "testdata/checks", "redis")
-			t.Parallel()
-			w.write("capsize.yaml", storePlan+`
+	forEachRuntime(t, harness.VirtualRuntime, func(t *testing.T, runtime string) {
+		w := newWorkspace(t, "testdata/checks", "redis")
+		t.Parallel()
+		w.write("capsize.yaml", storePlan+`
   environment: {tools: 'echo "$GREETING $PWD $(id -u)"; exit 127'}
   missing: {tools: no-such-program}
   syntax: {tools: echo (}
@@ -33,12 +29,11 @@ func TestACheckRunsAlikeInEveryRuntime(t *testing.T) {
   fails: {shellless: ls /no-such-file}
   passes: {shellless: redis-cli -h store ping}
 `)
-			w.expect(runChecks+runtime, exitcode.Unknown, "the load was not started: tools: hello /usr 1000")
-			w.expect(showChecks, 0, `"missing" cannot run[^?]*not found`, `"syntax" cannot run[^?]*yntax error`, "store: the service is not a PostgreSQL",
-				"shellless: the command needs a shell", `"missing without a shell" cannot run`,
-				`"fails" was not decided, because the run ended early. It had failed`, `"passes" was not decided, because the run ended early. redis-cli`)
-		})
-	}
+		w.expect(runChecks+runtime, exitcode.Unknown, "the load was not started: tools: hello /usr 1000")
+		w.expect(showChecks, 0, `"missing" cannot run[^?]*not found`, `"syntax" cannot run[^?]*yntax error`, "store: the service is not a PostgreSQL",
+			"shellless: the command needs a shell", `"missing without a shell" cannot run`,
+			`"fails" was not decided, because the run ended early. It had failed`, `"passes" was not decided, because the run ended early. redis-cli`)
+	})
 }
 
 func TestAFailedCheckIsAFindingLikeAnyOther(t *testing.T) {

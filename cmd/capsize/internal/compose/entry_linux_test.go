@@ -8,7 +8,6 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
@@ -37,19 +36,14 @@ func TestClientsEnterWhereTheTeamsBrowserDoes(t *testing.T) {
 }
 
 func TestCommandsInServicesSetUpAProjectBesideItsLogin(t *testing.T) {
-	for _, runtime := range []string{harness.VirtualRuntime, harness.ContainerRuntime, harness.NativeRuntime} {
-		t.Run(runtime, func(t *testing.T) {
-			if runtime != harness.VirtualRuntime {
-				testtier.Nightly(t)
-			}
-			w := newWorkspace(t, "testdata/entry", "redis")
-			t.Parallel()
-			run := "capsize run setup.yaml" + oneKill + " --runtime " + runtime
-			w.expect(run, exitcode.Valid)
-			w.expect(run+" --formed 'in wbe: true'", exitcode.Usage, `"wbe", which the project does not start`)
-			w.expect(run+" --formed 'in web: migrate'", exitcode.Usage, `cannot run the command "migrate" of "formed" in web: .*not found`)
-		})
-	}
+	forEachRuntime(t, harness.VirtualRuntime, func(t *testing.T, runtime string) {
+		w := newWorkspace(t, "testdata/entry", "redis")
+		t.Parallel()
+		run := "capsize run setup.yaml" + oneKill + " --runtime " + runtime
+		w.expect(run, exitcode.Valid)
+		w.expect(run+" --formed 'in wbe: true'", exitcode.Usage, `"wbe", which the project does not start`)
+		w.expect(run+" --formed 'in web: migrate'", exitcode.Usage, `cannot run the command "migrate" of "formed" in web: .*not found`)
+	})
 }
 
 func TestADeadApplicationEndsTheRunWithItsCrash(t *testing.T) {
@@ -63,4 +57,11 @@ func TestADeadApplicationEndsTheRunWithItsCrash(t *testing.T) {
 	if length := time.Duration(res.DurationMS) * time.Millisecond; err != nil || length > 10*time.Second {
 		t.Errorf("the run took %s, and found %q; error %v", length, capsizetest.Anomalies(res), err)
 	}
+}
+
+func TestAFailingSetupScriptIsBlamedInsteadOfTheTimeout(t *testing.T) {
+	w := newWorkspace(t, "testdata/entry", "redis")
+	t.Parallel()
+	w.expect("capsize run single.yaml --env ROLE=picky --formed 'exit 3' --start-timeout 30s"+oneKill, exitcode.Environment,
+		`do correct the "formed" script`)
 }

@@ -27,20 +27,15 @@ func TestAProjectThatResolvesAgainSurvivesMoves(t *testing.T) {
 }
 
 func TestAProxyThatResolvesOnceIsCaught(t *testing.T) {
-	for _, runtime := range []string{harness.VirtualRuntime, harness.NativeRuntime, harness.ContainerRuntime} {
-		t.Run(runtime, func(t *testing.T) {
-			if runtime != harness.VirtualRuntime {
-				testtier.Nightly(t) // it waits minutes for a recovery
-			}
-			w := newWorkspace(t, "testdata/move", "redis")
-			t.Parallel()
-			run := runMoving + " --env UPSTREAM=literal --schedule app.yaml --time-limit 4s --runtime " + runtime
-			w.expect(run, exitcode.Violation, "stayed down", "after move:app healed")
-			if runtime == harness.VirtualRuntime {
-				w.expect("capsize repro latest --allow-command", exitcode.Violation, "reproduced exactly")
-			}
-		})
-	}
+	forEachRuntime(t, harness.VirtualRuntime, func(t *testing.T, runtime string) {
+		w := newWorkspace(t, "testdata/move", "redis")
+		t.Parallel()
+		run := runMoving + " --env UPSTREAM=literal --schedule app.yaml --time-limit 4s --runtime " + runtime
+		w.expect(run, exitcode.Violation, "stayed down", "after move:app healed")
+		if runtime == harness.VirtualRuntime {
+			w.expect("capsize repro latest --allow-command", exitcode.Violation, "reproduced exactly")
+		}
+	})
 }
 
 func TestTheDefaultFaultsMoveTheServiceBehindAProxy(t *testing.T) {

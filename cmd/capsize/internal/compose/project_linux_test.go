@@ -77,6 +77,18 @@ func (w workspace) write(name, content string) {
 	}
 }
 
+// forEachRuntime runs a subtest for each runtime. All but one are left to the nightly tier.
+func forEachRuntime(t *testing.T, systemRuntime string, test func(t *testing.T, runtime string)) {
+	for _, runtime := range []string{harness.VirtualRuntime, harness.NativeRuntime, harness.ContainerRuntime} {
+		t.Run(runtime, func(t *testing.T) {
+			if runtime != systemRuntime {
+				testtier.Nightly(t)
+			}
+			test(t, runtime)
+		})
+	}
+}
+
 // onePowerLoss is the flags of the shortest run that can lose writes.
 const onePowerLoss = " --allow-command --nemesis unplug:all --time-limit 5s --interval 3s --fault-duration 500ms --rate 30 --seed 1"
 

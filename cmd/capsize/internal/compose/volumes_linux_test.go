@@ -8,18 +8,13 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
-// inEachRuntime calls test with a copy of a project and the command that runs it. All runtimes but one are left to the nightly tier.
+// inEachRuntime calls test with a copy of a project and the command that runs it.
 func inEachRuntime(t *testing.T, dir, systemRuntime string, test func(w workspace, run string)) {
-	for _, runtime := range []string{harness.ContainerRuntime, harness.NativeRuntime, harness.VirtualRuntime} {
-		t.Run(runtime, func(t *testing.T) {
-			if runtime != systemRuntime {
-				testtier.Nightly(t)
-			}
-			w := newWorkspace(t, dir, "redis", "postgres")
-			t.Parallel()
-			test(w, "capsize run compose.yaml --allow-command --rate 30 --seed 1 --runtime "+runtime)
-		})
-	}
+	forEachRuntime(t, systemRuntime, func(t *testing.T, runtime string) {
+		w := newWorkspace(t, dir, "redis", "postgres")
+		t.Parallel()
+		test(w, "capsize run compose.yaml --allow-command --rate 30 --seed 1 --runtime "+runtime)
+	})
 }
 
 // oneFault is followed by the name of a fault.

@@ -1,6 +1,8 @@
 package compare
 
 import (
+	"slices"
+
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/internal/host/secret"
@@ -8,21 +10,18 @@ import (
 
 // noteDifferences stores in the rows of Compose projects how their files differ. Those may have changed when the comparison is reopened.
 func noteDifferences(setups []*setup) error {
-	var ofProjects []*setup
+	ofProjects := slices.DeleteFunc(slices.Clone(setups), func(s *setup) bool { return !s.plan.IsCompose() })
+	if len(ofProjects) < 2 {
+		return nil
+	}
+
 	var projects []*project.Project
-	for _, s := range setups {
-		if !s.plan.IsCompose() {
-			continue
-		}
+	for _, s := range ofProjects {
 		loaded, err := s.plan.LoadCompose()
 		if err != nil {
 			return err
 		}
-		ofProjects = append(ofProjects, s)
 		projects = append(projects, loaded.Project)
-	}
-	if len(projects) < 2 {
-		return nil
 	}
 
 	for i, differences := range project.Differences(projects) {
