@@ -32,6 +32,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -188,41 +189,51 @@ func (f Folder) NodeDir(node string) (string, error) {
 // NodeLogs returns the end of each log of a node, at most so many bytes, in the order of their names. The folder may
 // come from anywhere: nothing outside of it is read, whatever the node is called and wherever a link leads.
 func (f Folder) NodeLogs(node string, most int64) ([]byte, error) {
+	transcript, err := f.NodeTranscript(node, most)
+	return transcript.Text, err
+}
+
+// NodeTranscript is [Folder.NodeLogs] with the times at which the lines arrived. The type of its result is not part of the API.
+func (f Folder) NodeTranscript(node string, most int64) (all nodelog.Transcript, err error) {
 	root, err := os.OpenRoot(f.Dir)
 	if err != nil {
-		return nil, err
+		return all, err
 	}
 	defer func() { _ = root.Close() }()
 	names, err := fs.Glob(root.FS(), path.Join(NodesDir, fileName(node), "*.log"))
 	if err != nil {
-		return nil, err
+		return all, err
 	}
-	var all []byte
+
 	for _, name := range names {
-		text, err := tail(root, name, most)
+		text, offset, err := tail(root, name, most)
 		if err != nil {
-			return nil, err
+			return nodelog.Transcript{}, err
 		}
-		all = append(all, text...)
+		times, _, _ := tail(root, name+nodelog.TimesSuffix, nodelog.Kept) // earlier releases did not record them
+		all.Append(nodelog.ParseTimes(times, text, offset))
 	}
 	return all, nil
 }
 
-// tail returns the end of a file, and nothing of what is no file.
-func tail(root *os.Root, name string, most int64) ([]byte, error) {
+// tail returns the end of a file with its offset, and nothing of what is no file.
+func tail(root *os.Root, name string, most int64) (text []byte, offset int64, err error) {
 	if info, err := root.Lstat(name); err != nil || !info.Mode().IsRegular() {
-		return nil, err
+		return nil, 0, err
 	}
 	file, err := root.Open(name)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	defer func() { _ = file.Close() }()
 	size, err := file.Seek(0, io.SeekEnd)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return io.ReadAll(io.NewSectionReader(file, max(size-most, 0), most))
+
+	offset = max(size-most, 0)
+	text, err = io.ReadAll(io.NewSectionReader(file, offset, most))
+	return text, offset, err
 }
 
 // Point makes latest point to the folder and, if failed is true, latest-failed too. If the file system does not support

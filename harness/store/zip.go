@@ -11,12 +11,14 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // packed are the files of a run that a zip has, as patterns of [path.Match].
 var packed = []string{
 	RunFile, HistoryFile, FaultsFile, EventsFile, ResultsFile, ReproFile, ReportFile, "report.md", "junit.xml", WhyFile,
-	NodesDir + "/*/*.log",
+	NodesDir + "/*/*.log", NodesDir + "/*/*.log" + nodelog.TimesSuffix,
 }
 
 func isPacked(name string) bool {

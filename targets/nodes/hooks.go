@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // runHooks runs the hooks of one key of a Compose file, until one fails.
@@ -52,10 +53,6 @@ func (n *Node) appendToLog(name, text string) error {
 	if err != nil {
 		return err
 	}
-	file, err := os.OpenFile(filepath.Join(dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = file.WriteString(n.cluster.redact(text))
-	return errors.Join(err, file.Close())
+	log := nodelog.Transcript{Text: []byte(n.cluster.redact(text)), Arrivals: []nodelog.Arrival{{UnixMicro: time.Now().UnixMicro()}}}
+	return appendTranscript(filepath.Join(dir, name+".log"), log)
 }

@@ -216,18 +216,34 @@ func (n *Node) saveLogs(ctx context.Context) {
 }
 
 func (c *Cluster) saveLog(ctx context.Context, path, id string) error {
+	var log nodelog.Transcript
+	err := c.host.CopyLog(ctx, &log, id, time.Time{}, 0)
+	log = log.Redacted(c.redact)
+	if err != nil {
+		_, _ = io.WriteString(&log, "\n[capsize could not save the rest of this log]\n")
+	}
+	return cmp.Or(err, appendTranscript(path, log))
+}
+
+// appendTranscript adds to a log, and to the file of its arrivals.
+func appendTranscript(path string, log nodelog.Transcript) error {
+	var size int64
+	if earlier, err := os.Stat(path); err == nil {
+		size = earlier.Size()
+	}
+	if err := appendFile(path, log.Text); err != nil || len(log.Arrivals) == 0 {
+		return err
+	}
+	return appendFile(path+nodelog.TimesSuffix, log.FormatTimes(size))
+}
+
+func appendFile(path string, content []byte) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}
-	err = c.copyLog(ctx, file, id, time.Time{}, 0)
-	if err != nil {
-		_, _ = io.WriteString(file, "\n[capsize could not save the rest of this log]\n")
-	}
-	if closing := file.Close(); err == nil {
-		err = closing
-	}
-	return err
+	_, err = file.Write(content)
+	return errors.Join(err, file.Close())
 }
 
 // Logs returns the logs of a node's processes, one after the other, since they were created.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"time"
 )
 
 const (
@@ -21,6 +22,7 @@ const (
 type Log struct {
 	mu          sync.Mutex
 	ring        []byte // the byte at an offset is at offset % Kept
+	arrivals    arrivals
 	scanner     Scanner
 	unexplained int64 // the offset at which the next call of ExplainCrash begins
 }
@@ -29,6 +31,7 @@ type Log struct {
 func (l *Log) Write(text []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.noteArrival(time.Now())
 	l.write(text)
 	return len(text), nil
 }
@@ -77,6 +80,8 @@ type Part struct {
 	From    int64  `json:"from"` // the offset of Text
 	Text    []byte `json:"text"`
 	Size    int64  `json:"size"` // of the whole log
+	// Arrivals are those of Text, and count from its beginning.
+	Arrivals []Arrival `json:"arrivals,omitempty"`
 }
 
 // Read returns the part that begins at an offset. It skips whole lines until no more than the last tail bytes of the log
@@ -98,6 +103,7 @@ func (l *Log) Read(from, tail int64, limit int) Part {
 	for end := min(size, part.From+int64(limit)); part.From+int64(len(part.Text)) < end; {
 		part.Text = append(part.Text, l.segment(part.From+int64(len(part.Text)), end)...)
 	}
+	part.Arrivals = l.arrivals.between(part.From, part.From+int64(len(part.Text)))
 	return part
 }
 
@@ -159,12 +165,15 @@ func Copy(to io.Writer, from int64, read func(from int64) (Part, error)) error {
 		if midLine && len(part.Omitted) > 0 { // the writer has overtaken this reader
 			text = []byte("…\n")
 		}
-		text = append(append(text, part.Omitted...), part.Text...)
-		if _, err := to.Write(text); err != nil {
+		copied := Transcript{Text: append(text, part.Omitted...)}
+		copied.Append(Transcript{Text: part.Text, Arrivals: part.Arrivals})
+		if transcript, keepsTimes := to.(*Transcript); keepsTimes {
+			transcript.Append(copied)
+		} else if _, err := to.Write(copied.Text); err != nil {
 			return err
 		}
 		from = part.From + int64(len(part.Text))
-		midLine = !bytes.HasSuffix(text, []byte("\n"))
+		midLine = !bytes.HasSuffix(copied.Text, []byte("\n"))
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ func (c *Client) copyLog(ctx context.Context, to io.Writer, name string, from in
 	return nodelog.Copy(to, from, func(from int64) (nodelog.Part, error) {
 		var part server.LogPart
 		err := c.call(ctx, server.ProgramLog, server.LogPart{Program: name, From: from, Summary: summary}, &part)
-		return nodelog.Part{Omitted: part.Omitted, From: part.From, Text: part.Text, Size: part.Size}, err
+		return nodelog.Part{Omitted: part.Omitted, From: part.From, Text: part.Text, Size: part.Size, Arrivals: part.Arrivals}, err
 	})
 }
 

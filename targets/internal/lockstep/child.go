@@ -191,7 +191,8 @@ var logBuffer [64 << 10]byte
 
 // moveTo empties the file into a writer.
 func (f logFile) moveTo(w io.Writer) {
-	for offset := int64(0); ; {
+	var offset int64
+	for {
 		n, _ := unix.Pread(int(f), logBuffer[:], offset)
 		if n <= 0 {
 			break
@@ -199,7 +200,9 @@ func (f logFile) moveTo(w io.Writer) {
 		_, _ = w.Write(logBuffer[:n])
 		offset += int64(n)
 	}
-	_ = unix.Ftruncate(int(f), 0)
+	if offset > 0 {
+		_ = unix.Ftruncate(int(f), 0)
+	}
 }
 
 func (f logFile) close() { _ = unix.Close(int(f)) }

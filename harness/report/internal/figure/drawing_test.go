@@ -63,14 +63,14 @@ func TestStampOf(t *testing.T) {
 		"2026-11-23T12:37:11Z exactly at the beginning":                     0,
 		"2026-11-23T12:37:10Z before the load":                              -1000,
 	} {
-		at, _, ok := StampOf(line, origin)
+		at, _, ok := stampOf(line, origin)
 		if got := layout.Milliseconds(at.Sub(origin)); !ok || got != want {
 			t.Errorf("%s: got %v ms (%v), want %v", line, got, ok, want)
 		}
 	}
 	for _, line := range []string{"", "goroutine 1 [running]:", "2026-13-45T99:99:99Z", strings.Repeat("x",
 		100) + "2026-11-23T12:37:12Z"} {
-		if at, _, ok := StampOf(line, origin); ok {
+		if at, _, ok := stampOf(line, origin); ok {
 			t.Errorf("%q has the time %v", line, at)
 		}
 	}

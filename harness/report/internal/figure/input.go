@@ -6,6 +6,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/internal/series/runcount"
 )
 
@@ -46,6 +47,8 @@ type Input struct {
 type Extras struct {
 	Why    *why.Explanation  // nil unless capsize why has analyzed the run
 	Search *runcount.Summary // nil unless the run stands for many
+	// LogArrivals belongs to the Logs of the input, by node. Earlier releases did not record them.
+	LogArrivals map[string][]nodelog.Arrival
 	// IsAccepted is set if the plan of those runs accepts the findings, and Offers would make it accept the other violations.
 	IsAccepted bool
 	Offers     []Offer

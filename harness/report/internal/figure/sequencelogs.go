@@ -2,15 +2,12 @@ package figure
 
 import (
 	"cmp"
-	"encoding/json"
 	"math"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // How many log lines a diagram shows.
@@ -31,8 +28,6 @@ var (
 	alarming = regexp.MustCompile(`(?i)panic|fatal|corrupt|mismatch|conflict|diverg|truncat|reset|restor|snapshot|rebuild|discard|catch.?up`)
 	// aboutLeadership matches the words of elections.
 	aboutLeadership = regexp.MustCompile(`(?i)elect|leader|follower|candidate|\bterm\b|\bvotes?\b`)
-	// variable matches the parts in which the lines of one log statement differ.
-	variable = regexp.MustCompile(`[[:xdigit:]]*[[:digit:]][[:xdigit:]]*`)
 )
 
 // addLogs adds the log lines that are most likely to matter. A line scores if it is rare in its log, has a notable word, is on the node of
@@ -78,15 +73,12 @@ func (b *sequenceBuilder) notableLines(node string) []notableLine {
 	best := map[string]notableLine{}
 	var statements []string // in the order of their first lines, which keeps the result deterministic
 
-	log := b.in.Logs[node]
-	origin := LogOrigin(b.in, log)
-	for raw := range strings.Lines(nodelog.WithoutColors(string(log))) {
-		stamped, _, ok := StampOf(raw, origin)
-		if !ok {
+	for _, logged := range LogLines(b.in, node) {
+		if !logged.HasTime || logged.IsContinuation() {
 			continue
 		}
-		line := notableLine{node: node, text: logMessage(raw), at: stamped.Sub(origin)}
-		statement := variable.ReplaceAllString(line.text[:min(len(line.text), 50)], "")
+		line := notableLine{node: node, text: logged.Message(), at: logged.At}
+		statement := LogLine{Text: line.text[:min(len(line.text), 50)]}.Statement()
 		counts[statement]++
 		if line.at < b.e.Diagram.From || line.at > b.e.Violation.At {
 			continue
@@ -137,16 +129,4 @@ func (b *sequenceBuilder) score(line *notableLine) {
 		line.score += 2
 		line.at = max(line.at, anchor.at)
 	}
-}
-
-// logMessage returns the part of a log line that people read: the message of a JSON line, or what follows the time.
-func logMessage(line string) string {
-	var structured struct{ Msg, Message, Error string }
-	if strings.HasPrefix(line, "{") && json.Unmarshal([]byte(line), &structured) == nil && structured.Msg+structured.Message != "" {
-		return strings.TrimSuffix(structured.Msg+structured.Message+": "+structured.Error, ": ")
-	}
-	if at := stamp.FindStringIndex(line[:min(len(line), 80)]); at != nil {
-		line = line[at[1]:]
-	}
-	return strings.Join(strings.Fields(line), " ")
 }

@@ -65,7 +65,7 @@ function tellInLog() {
     row.append(make('td', r.Time), make('td'), make('td', r.Text))
     $('#log tbody').insertBefore(row, lineAfter(parseFloat(r.Time)))
   }
-  scrollLog($('#log .bad') ?? $('#log .told'))
+  scrollLog(story.ID == data.First && $('.first-quoted') || ($('#log .bad') ?? $('#log .told')))
 }
 const lineAfter = seconds => all('#log tr').find(row => !(parseFloat(row.cells[0].textContent) <= seconds)) ?? null
 
@@ -283,6 +283,11 @@ if ($('#log')) {
   $('#log-node').onchange = filterLog
   $('#log-text').oninput = filterLog
   $('#log-clear').onclick = clearLogFilters
+  logMoment = $('.first-quoted')
+  all('.changes a').forEach(link => {
+    const service = link.parentNode.previousSibling.textContent
+    link.onclick = () => scrollLog(all('#log .quoted').find(row => service.startsWith(row.cells[1].textContent.replace('…', ''))))
+  })
   filterLog()
 }
 window.onhashchange = () => {

@@ -10,6 +10,7 @@
 //   - facts.go, rows.go: the sentences of those rows, and the rows of the page's tables
 //   - next.go, errors.go, held.go: advice on what to do after each verdict
 //   - stories.go, pagedata.go: the remaining timelines and the nearby operations, which the page's script displays on demand
+//   - changes.go: how the services differ after the fault of a finding
 //   - logs.go, faultlogs.go: the nodes' log lines around an anomaly or a fault
 //   - grid*.go, application.go: the grid and the wording for an application
 //   - why.go: the conclusions of `capsize why`

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"sort"
 
@@ -27,7 +26,7 @@ func faultLogs(in figure.Input, first story) (lines []logLine, about string) {
 
 	var untimed []string
 	for _, node := range slices.Sorted(maps.Keys(in.Logs)) {
-		all := linesOf(node, in.Logs[node], figure.LogOrigin(in, in.Logs[node]))
+		all := linesOf(in, node)
 		if len(all) > 0 && math.IsInf(all[len(all)-1].ms, 1) {
 			untimed = append(untimed, node)
 			lines = append(lines, all[max(len(all)-tailLines, 0):]...)
@@ -40,7 +39,7 @@ func faultLogs(in figure.Input, first story) (lines []logLine, about string) {
 	}
 
 	kept := fitting(lines)
-	about = logsAbout(in.Results, "These are the first distinct lines after the start and the end of each fault", len(lines)-len(kept))
+	about = logsAbout(in, "These are the first distinct lines after the start and the end of each fault", len(lines)-len(kept))
 	if len(untimed) > 0 {
 		about += " No timestamps were recognized for " + figure.NodeList(untimed) + ", whose last lines are at the end."
 	}
@@ -65,12 +64,6 @@ func faultMarks(in figure.Input) (edges moments, marks []logLine) {
 	return edges, marks
 }
 
-// variablePart matches what differs between the repetitions of a log message: times, ports and IDs. It also matches HTTP statuses.
-var variablePart = regexp.MustCompile(`[[:xdigit:]]*[[:digit:]][[:xdigit:].:-]*`)
-
-// errorStatus matches the status of a failed request in an access log, which must not pass for a repetition of a successful one.
-var errorStatus = regexp.MustCompile(`[ :=](429|50[0-4])([ ,}]|$)`)
-
 // distinctLines returns the lines of a node that are new since the latest edge, ranked by their order since then. Under load, a service
 // logs the same error hundreds of times.
 func distinctLines(all []logLine, edges moments) (kept []logLine) {
@@ -86,8 +79,7 @@ func distinctLines(all []logLine, edges moments) (kept []logLine) {
 		if line.ms < 0 || math.IsInf(line.ms, 1) || line.Text == "" {
 			continue
 		}
-		text := line.Text[:min(len(line.Text), layout.MaxLineLength)]
-		key := message{edge, variablePart.ReplaceAllString(text, "") + errorStatus.FindString(text)}
+		key := message{edge, figure.LogLine{Text: line.Text}.Statement()}
 		if at, isRepeat := positions[key]; isRepeat {
 			repeats[at]++
 			continue

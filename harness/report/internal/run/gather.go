@@ -15,11 +15,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
-
-// maxLog is how many bytes at the end of a node's log are considered.
-const maxLog = 4 << 20
 
 // ReproCommand runs the plan in the folder of a run. The reports add the path of the folder, which may have moved.
 const ReproCommand = "capsize run " + store.ReproFile
@@ -47,11 +45,14 @@ func Gather(res harness.Results) (figure.Input, error) {
 	}
 	in.Results.Repro = againCommand(res, in.Info)
 	figure.ExtrasOf(&in).Why, _ = why.Read(folder) // a report can do without it
+	arrivals := map[string][]nodelog.Arrival{}
 	for _, node := range in.Info.Nodes {
-		if log, err := folder.NodeLogs(node, maxLog); err == nil && len(log) > 0 { // a report can do without it
-			in.Logs[node] = log
+		if log, err := folder.NodeTranscript(node, figure.MaxLog); err == nil && len(log.Text) > 0 { // a report can do without it
+			in.Logs[node] = log.Text
+			arrivals[node] = log.Arrivals
 		}
 	}
+	figure.ExtrasOf(&in).LogArrivals = arrivals
 	return in, nil
 }
 

@@ -14,12 +14,17 @@ import (
 )
 
 // applicationText returns the most detailed report of an application that has fewer lines than the screen. The grid always stays.
-func applicationText(in figure.Input, options layout.TextOptions, screen int) (text []byte) {
+func applicationText(in figure.Input, changes []Change, options layout.TextOptions, screen int) (text []byte) {
 	layouts := []textLayout{{faults: maxTextFaults}, {faults: 1}}
 	if r := in.Results; len(r.Findings) > 0 && !figure.IsOutageFinding(r.Findings[0]) { // the grid does not show what went wrong
 		layouts = append(layouts, textLayout{faults: 1, rowPerService: true})
 	}
 	layouts = append(layouts, textLayout{noTimeline: true}, textLayout{noTimeline: true, rowPerService: true})
+
+	for i := range layouts {
+		layouts[i].changed = changes
+	}
+	layouts = append(layouts, textLayout{noTimeline: true, rowPerService: true, changed: changes[:min(len(changes), 1)]})
 
 	for _, limits := range layouts {
 		text = renderText(in, options, limits)

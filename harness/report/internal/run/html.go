@@ -41,6 +41,7 @@ type Page struct {
 	Mark       float64 // where it is on the time axis, in percent; 0 if it is not
 	Cycle      []figure.CycleRow
 	Stack      string // of a crash
+	Changes    []Change
 	Invariants []invariantRow
 	KnownBugs  []layout.BugNote
 	Why        *whySection
@@ -161,6 +162,8 @@ func PageOf(in figure.Input) Page {
 	} else {
 		p.Logs, p.LogsAbout = troubleLogs(in, p.Story, p.Stories)
 	}
+	p.Changes = ChangesOf(in)
+	p.Logs = withQuotedLines(p.Logs, p.Changes)
 	p.Data = dataOf(in, &p)
 	return p
 }

@@ -7,20 +7,19 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
 // Which part of the logs is shown.
 const (
-	maxLogLines = 400
-	maxLogBytes = 36_000
-	tailLines   = 20     // of a node, if it is not known which lines matter
-	aroundMS    = 2000.0 // before and after a moment that matters
+	maxLogLines    = 400
+	maxLogBytes    = 36_000
+	maxLogNodeName = 20
+	tailLines      = 20     // of a node, if it is not known which lines matter
+	aroundMS       = 2000.0 // before and after a moment that matters
 )
 
 // logLine is a line of a node, or a row of the story among them.
@@ -55,7 +54,7 @@ func troubleLogs(in figure.Input, first story, stories []story) (lines []logLine
 	}
 
 	for _, node := range slices.Sorted(maps.Keys(in.Logs)) {
-		all := linesOf(node, in.Logs[node], figure.LogOrigin(in, in.Logs[node]))
+		all := linesOf(in, node)
 		for i, line := range all {
 			near, other := main.distance(line.ms), others.distance(line.ms)
 			switch {
@@ -73,7 +72,7 @@ func troubleLogs(in figure.Input, first story, stories []story) (lines []logLine
 		return nil, ""
 	}
 	kept := fitting(lines)
-	about = logsAbout(in.Results, about, len(lines)-len(kept))
+	about = logsAbout(in, about, len(lines)-len(kept))
 	for _, row := range first.Rows {
 		if row.Time != "" {
 			kept = append(kept, logLine{At: row.Time, Text: row.Text, Class: map[bool]string{false: "told", true: "told bad"}[row.Bad], ms: row.At})
@@ -96,11 +95,13 @@ func firstFailover(in figure.Input) moments {
 	return moments{f.StartMS, f.StartMS + *f.OthersWriteMS}
 }
 
-func logsAbout(r harness.Results, about string, leftOut int) string {
+func logsAbout(in figure.Input, about string, leftOut int) string {
 	if leftOut > 0 {
 		about += " (" + harness.Counted(leftOut, "more line") + " did not fit)"
 	}
-	if slices.ContainsFunc(r.Faults, func(f harness.FaultResult) bool { return f.Effects.ShiftsClocks }) {
+	hasArrivals := func(node string) bool { return len(figure.ExtrasOf(&in).LogArrivals[node]) > 0 }
+	shiftsClocks := func(f harness.FaultResult) bool { return f.Effects.ShiftsClocks }
+	if slices.ContainsFunc(in.Results.Faults, shiftsClocks) && !slices.ContainsFunc(in.Info.Nodes, hasArrivals) {
 		about += ". Timestamps from a node with clock skew are also skewed"
 	}
 	return about + ". The complete logs are under nodes/ in the run directory."
@@ -116,7 +117,7 @@ func fitting(lines []logLine) (kept []logLine) {
 	n := 0
 	for size := 0; n < min(len(order), maxLogLines) && size < maxLogBytes; n++ {
 		line := &lines[order[n]]
-		line.Node, line.Text = layout.Clean(line.Node, 20), layout.Clean(line.Text, layout.MaxLineLength)
+		line.Node, line.Text = layout.Clean(line.Node, maxLogNodeName), layout.Clean(line.Text, layout.MaxLineLength)
 		if !math.IsInf(line.ms, 1) {
 			line.At = layout.TimeAt(line.ms)
 		}
@@ -138,14 +139,13 @@ func failedFaults(r harness.Results) (list moments) {
 	return list
 }
 
-// linesOf splits a log. A line without a time has that of the line above.
-func linesOf(node string, log []byte, origin time.Time) (lines []logLine) {
-	ms := math.Inf(1)
-	for text := range strings.Lines(nodelog.WithoutColors(string(log))) {
-		if at, rest, ok := figure.StampOf(text, origin); ok {
-			ms, text = layout.Milliseconds(at.Sub(origin)), rest
+func linesOf(in figure.Input, node string) (lines []logLine) {
+	for _, line := range figure.LogLines(in, node) {
+		row := logLine{Node: node, Text: strings.TrimSpace(line.Text), ms: math.Inf(1)}
+		if line.HasTime {
+			row.ms = layout.Milliseconds(line.At)
 		}
-		lines = append(lines, logLine{Node: node, Text: strings.TrimSpace(text), ms: ms})
+		lines = append(lines, row)
 	}
 	return lines
 }

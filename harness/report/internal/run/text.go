@@ -27,6 +27,7 @@ type textLayout struct {
 	faults        int // the most faults in a timeline; 0 means all
 	leaders       int // see figure.LeaderRows
 	noTimeline    bool
+	changed       []Change
 	rowPerService bool // the grid has only the worst of each service's faults
 }
 
@@ -57,10 +58,14 @@ func Text(w io.Writer, in figure.Input, options layout.TextOptions) error {
 
 // fittedText returns the report with as much detail as fits on the screen.
 func fittedText(in figure.Input, options layout.TextOptions, screen int) []byte {
-	if figure.IsApplication(in.Results) && !options.Full {
-		return applicationText(in, options, screen)
+	changes := ChangesOf(in)
+	if !options.Full {
+		changes = changes[:min(len(changes), maxTextChanges)]
 	}
-	whole := textLayout{faults: maxTextFaults, leaders: figure.MaxExampleLeaders}
+	if figure.IsApplication(in.Results) && !options.Full {
+		return applicationText(in, changes, options, screen)
+	}
+	whole := textLayout{faults: maxTextFaults, leaders: figure.MaxExampleLeaders, changed: changes}
 	text := renderText(in, options, whole)
 	tooLong := func() bool { return !options.Full && bytes.Count(text, []byte("\n")) >= screen }
 
@@ -71,7 +76,7 @@ func fittedText(in figure.Input, options layout.TextOptions, screen int) []byte 
 	}
 	for leaders := 1; leaders >= 0; leaders-- {
 		for faults := maxTextFaults; faults > 0 && tooLong(); faults-- {
-			text = renderText(in, options, textLayout{faults: faults, leaders: leaders})
+			text = renderText(in, options, textLayout{faults: faults, leaders: leaders, changed: changes[:min(len(changes), 1)]})
 		}
 	}
 	return text
@@ -105,6 +110,7 @@ func renderText(in figure.Input, options layout.TextOptions, limits textLayout) 
 		below = 0
 	}
 	if options.Full {
+		p.changed = limits.changed
 		p.counterexample(in)
 		p.full(in)
 	} else {
@@ -235,6 +241,7 @@ func (p *printer) counterexample(in figure.Input) {
 		p.Paragraph("  ", 2, p.Style.Plain, text+".")
 		p.Line("")
 	}
+	p.changes(p.changed)
 	if !p.noTimeline || len(f.Ops) == 0 {
 		p.drawing(f, r, figure.LeadershipsOf(in.Events, in.Info.Roles))
 	}

@@ -4,6 +4,7 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 	"github.com/capsize-dev/capsize/targets/internal/childcrash"
 	"github.com/capsize-dev/capsize/targets/internal/damage"
 	"github.com/capsize-dev/capsize/targets/internal/resolver"
@@ -126,6 +127,8 @@ type LogPart struct {
 	Summary bool   `json:"summary"`
 	Omitted []byte `json:"omitted"`
 	Size    int64  `json:"size"` // only in the answer: of the whole log
+	// Arrivals says when Text was written. It is only in the answer, and not in a summary. The type of its elements is not part of the API.
+	Arrivals []nodelog.Arrival `json:"arrivals,omitempty"`
 }
 
 // Ended is the end of a program.

@@ -341,5 +341,8 @@ func (p *programs) read(part LogPart) (LogPart, error) {
 		tail = nodelog.SummaryTail
 	}
 	read := found.log.Read(part.From, tail, logPart)
-	return LogPart{Program: part.Program, From: read.From, Text: read.Text, Omitted: read.Omitted, Size: read.Size}, nil
+	if part.Summary {
+		read.Arrivals = nil
+	}
+	return LogPart{Program: part.Program, From: read.From, Text: read.Text, Omitted: read.Omitted, Size: read.Size, Arrivals: read.Arrivals}, nil
 }
