@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -22,6 +23,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/clients"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
 	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
@@ -205,6 +207,7 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 		Samples:    own.Samples(),
 		Setup:      own.FirstCommands(),
 		RunSetup:   own.RunFirstCommands,
+		Latency:    c.latencyOf,
 	}
 	if (plans.Role{Plan: c.plan}).Speaks() {
 		request.Speaks = serving.plan.Speaks
@@ -215,6 +218,15 @@ func (c composeProject) Inspect(ctx context.Context, progress func(string)) (pla
 		found.Summary[i] = secrets.Redact(line)
 	}
 	return found, secrets.Error(explainRefusal(own.ExplainTLS(err)))
+}
+
+// latencyOf is for [inspect.Request].
+func (c composeProject) latencyOf(ctx context.Context, p plans.Plan, entry *nodes.Node, way discover.Node) time.Duration {
+	serving, err := c.nodePlanOf(p, []string{entry.Name()})
+	if err != nil {
+		return 0 // the run reports it
+	}
+	return serving.clients.Latency(ctx, entry, way)
 }
 
 // SecretVariables returns the environment variables whose values a run must keep out of its output.

@@ -65,3 +65,10 @@ func TestAFailingSetupScriptIsBlamedInsteadOfTheTimeout(t *testing.T) {
 	w.expect("capsize run single.yaml --env ROLE=picky --formed 'exit 3' --start-timeout 30s"+oneKill, exitcode.Environment,
 		`do correct the "formed" script`)
 }
+
+func TestTheDefaultRateFollowsTheLatencyOfCallsThatNeedALogin(t *testing.T) {
+	w := newWorkspace(t, "testdata/entry", "redis")
+	t.Parallel()
+	w.expect("capsize run setup.yaml --allow-command --env WORK_SECONDS=0.15 --nemesis none --time-limit 12s", exitcode.Valid,
+		"so the load is 2 requests/s")
+}

@@ -66,7 +66,7 @@ func (w *web) localize(to *url.URL, from *http.Request) {
 
 	to.Host = net.JoinHostPort(from.URL.Hostname(), strconv.Itoa(w.access.Port))
 	to.Scheme = "http"
-	if w.server.ExpectsTLS(w.access.Port) {
+	if w.isSecure() {
 		to.Scheme = "https"
 	}
 }

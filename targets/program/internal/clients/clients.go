@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
@@ -57,6 +58,8 @@ type Clients struct {
 	tlsFiles   tlsFiles
 	tls        *tls.Config // nil if the clients use no TLS
 	clusterTLS *clusterTLS // nil unless the files are read from the nodes
+
+	detour *discover.Node // nil except in [Clients.Latency]
 }
 
 // New checks the request keys of a plan, and starts nothing. The caller must redact its error.

@@ -99,11 +99,21 @@ func (cl *Clients) newWeb(n *nodes.Node, a nodes.Access) *web {
 		}),
 		routed: transport(func(ctx context.Context, _ string) (net.Conn, error) { return n.Secure(n.DialLeader, "http/1.1")(ctx) }),
 	}
+	if cl.detour != nil {
+		w.direct = transport(func(ctx context.Context, _ string) (net.Conn, error) { return cl.detour.Dial(ctx) })
+	}
 	if w.state.IsApplication {
 		w.direct.IdleConnTimeout = applicationIdleTimeout
 		w.routed.IdleConnTimeout = applicationIdleTimeout
 	}
 	return w
+}
+
+func (w *web) isSecure() bool {
+	if detour := w.state.detour; detour != nil {
+		return detour.IsSecure
+	}
+	return w.server.ExpectsTLS(w.access.Port)
 }
 
 // dialer connects a client in the region of one node to a port of any node. The protocol is offered if that port expects TLS.
@@ -322,7 +332,7 @@ func roundTrip(by *http.Transport, request *http.Request) (_ *response, location
 // isInCluster reports whether a URL names the same port on a node of the cluster.
 func (w *web) isInCluster(to *url.URL) bool {
 	scheme, defaultPort := "http", "80"
-	if w.server.ExpectsTLS(w.access.Port) {
+	if w.isSecure() {
 		scheme, defaultPort = "https", "443"
 	}
 	return to.Scheme == scheme && w.server.Cluster().NameOf(to.Host) != "" && cmp.Or(to.Port(), defaultPort) == strconv.Itoa(w.access.Port)
@@ -372,7 +382,7 @@ func (w *web) addOrigin(request *http.Request) {
 		return
 	}
 	scheme := "http"
-	if w.server.ExpectsTLS(w.access.Port) {
+	if w.isSecure() {
 		scheme = "https"
 	}
 	request.Header.Set("Origin", cmp.Or(request.Header.Get("X-Forwarded-Proto"), scheme)+"://"+request.Host)

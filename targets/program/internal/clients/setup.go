@@ -74,8 +74,8 @@ func isForEachKey(r template.SetupRequest) bool { return r.Scope == template.Eac
 
 // setUp sends the requests of "formed" in order, except those for each key, and runs the commands that follow them. Each is repeated until
 // it succeeds.
-func (cl *Clients) setUp(ctx context.Context, c *nodes.Cluster) error {
-	first := c.Members()[0]
+func (cl *Clients) setUp(ctx context.Context, members []*nodes.Node) error {
+	first := members[0]
 	requests, err := template.ParseSetup(placeholder.Values{Member: first.Member(), Here: cl.config.First.Here}.FillLists(cl.formed))
 	if err != nil {
 		return err
@@ -85,9 +85,9 @@ func (cl *Clients) setUp(ctx context.Context, c *nodes.Cluster) error {
 		var recipients []*nodes.Node
 		switch request.Scope {
 		case template.Once:
-			recipients = c.Members()[:1]
+			recipients = members[:1]
 		case template.EachNode:
-			recipients = c.Members()
+			recipients = members
 		case template.EachKey: // see setUpKey
 		}
 		for _, n := range recipients {
@@ -95,7 +95,7 @@ func (cl *Clients) setUp(ctx context.Context, c *nodes.Cluster) error {
 				return err
 			}
 		}
-		if err := cl.runCommands(ctx, c, i+1); err != nil {
+		if err := cl.runCommands(ctx, first.Cluster(), i+1); err != nil {
 			return err
 		}
 	}
@@ -226,5 +226,5 @@ func (cl *Clients) formByRequests(ctx context.Context, c *nodes.Cluster) error {
 			return err
 		}
 	}
-	return cl.setUp(ctx, c)
+	return cl.setUp(ctx, c.Members())
 }

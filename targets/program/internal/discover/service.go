@@ -2,7 +2,6 @@ package discover
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/tls"
 	"maps"
@@ -10,7 +9,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
@@ -114,24 +112,4 @@ func AcceptAnyCertificate() *tls.Config {
 func (s *Search) InsistsOnTLS(ctx context.Context, node Node) bool {
 	r, err := s.deliver(ctx, pageTimeout, node, Page("/"), response{})
 	return err == nil && r.status/100 == 3 && strings.HasPrefix(r.header.Get("Location"), "https:")
-}
-
-// Latency returns the shortest of a few times that a request takes, with the redirects of a page. The first may load code, and the host
-// may be busy during any. It is 0 if the request gets no response.
-func (s *Search) Latency(ctx context.Context, node Node, request template.Request) (shortest time.Duration) {
-	const samples = 5
-	for range samples {
-		began := time.Now()
-		var status int
-		if request.Method == http.MethodGet {
-			status = s.follow(ctx, node, request.Target).status
-		} else {
-			status = s.Send(ctx, node, request)
-		}
-		if status == 0 {
-			return 0
-		}
-		shortest = min(cmp.Or(shortest, pageTimeout), time.Since(began))
-	}
-	return shortest
 }

@@ -28,7 +28,6 @@ const (
 func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection, error) {
 	var found plans.Plan
 	var doubts []string
-	samples := in.Samples
 	c.host = in.chooseHost(ctx, c)
 	if !(plans.Role{Plan: in.Plan}).Speaks() {
 		requests, err := in.findRequests(ctx, c)
@@ -37,14 +36,9 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 		}
 		found = requests.keys
 		doubts = requests.doubts
-		samples = requestsFor(requests.paths...)
 		if requests.areNamed {
 			c = in.asApplication(c)
 		}
-	}
-	if rate, note := in.chooseRate(ctx, c, samples); rate != 0 {
-		found.Rate = rate
-		doubts = append(doubts, note)
 	}
 	if c.host != "" {
 		found.Headers = append(slices.Clone(in.Plan.Headers), "Host: "+c.host)
@@ -55,6 +49,10 @@ func (in *inspection) conclude(ctx context.Context, c choice) (plans.Inspection,
 	isSlow := c.isApplication && time.Since(in.began) > slowStart || in.joinTime() > 0
 	if isSlow && in.Plan.StartTimeout == 0 {
 		found.StartTimeout = slowStartTimeout + in.joinTime()
+	}
+	if rate, note := in.chooseRate(ctx, c, found); rate != 0 {
+		found.Rate = rate
+		doubts = append(doubts, note)
 	}
 
 	facts := factsOf(c)

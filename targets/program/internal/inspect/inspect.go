@@ -46,6 +46,8 @@ type Request struct {
 	Setup []template.SetupCommand
 	// RunSetup runs those commands.
 	RunSetup func(context.Context, *nodes.Cluster) error
+	// Latency returns how long the calls of a plan take at an entry point, after the rest of its "formed", or 0 if it cannot tell.
+	Latency func(ctx context.Context, p plans.Plan, entry *nodes.Node, way discover.Node) time.Duration
 
 	Datastores []nodes.Protocol // each with a Family
 	// BuiltInAPI is what a search finds in a server that needs no templates.

@@ -6,26 +6,24 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
-	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // This file lowers the default rate for an application that is too slow for it. A run that overloads its application tests nothing.
 
-// chooseRate returns 0 if the plan decides the rate, or if the default will do. In simulation, computing takes no time.
-func (in *inspection) chooseRate(ctx context.Context, c choice, requests []template.Request) (rate float64, note string) {
+// chooseRate returns 0 if the plan decides the rate, or if the default will do. In simulation, computing takes no time. found has what
+// the inspection adds to the plan's requests.
+func (in *inspection) chooseRate(ctx context.Context, c choice, found plans.Plan) (rate float64, note string) {
 	isOpen := in.Plan.Rate == 0 && !in.Plan.Given["rate"] && !in.Choices.IsComplete()
-	if !isOpen || !c.isApplication || c.protocol != "http" || in.Plan.Runtime == harness.VirtualRuntime || len(requests) == 0 {
+	if !isOpen || !c.isApplication || c.protocol != "http" || in.Plan.Runtime == harness.VirtualRuntime {
 		return 0, ""
 	}
 
-	search := in.searchAs(c.host)
-	node := in.nodeAt(c.connect[0], c.ports[c.connect[0].Node])
-	var total time.Duration
-	for _, request := range requests {
-		total += search.Latency(ctx, node, request)
-	}
-	latency := total / time.Duration(len(requests))
+	entry := c.connect[0]
+	found.Port = c.ports[entry.Node]
+	in.Progress("timing the requests")
+	latency := in.Latency(ctx, plans.Inspection{Found: found}.ApplyTo(in.Plan), in.cluster.Node(entry.Node), in.nodeAt(entry, found.Port))
 	if rate = rateFor(latency); rate == pacing.ApplicationRate {
 		return 0, ""
 	}

@@ -25,8 +25,7 @@ import (
 type requests struct {
 	keys     plans.Plan
 	doubts   []string
-	paths    []string // of the pages among them
-	areNamed bool     // some of the calls belong to no datatype
+	areNamed bool // some of the calls belong to no datatype
 }
 
 // requestSearch is the state of one call of findRequests.
@@ -174,7 +173,7 @@ func (r *requestSearch) findPages(ctx context.Context) *requests {
 		if len(pages.Calls) == 0 {
 			return nil
 		}
-		return &requests{keys: plans.Plan{Calls: pages.Calls}, doubts: r.reasons(), paths: pages.Paths, areNamed: true}
+		return &requests{keys: plans.Plan{Calls: pages.Calls}, doubts: r.reasons(), areNamed: true}
 	}
 }
 

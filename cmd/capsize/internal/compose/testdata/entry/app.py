@@ -4,6 +4,7 @@ import os
 import socket
 import socketserver
 import sys
+import time
 
 ROLE = sys.argv[1]
 SESSION = 'koa:sess={"user":"ann"}'
@@ -60,7 +61,10 @@ class Web(http.server.BaseHTTPRequestHandler):
         if self.path == "/login":
             redis("SET applicant ann")
             return 200
-        return 200 if self.headers["Cookie"] == SESSION and redis("EXISTS approved") == b":1\r\n" else 403
+        if self.headers["Cookie"] != SESSION or redis("EXISTS approved") != b":1\r\n":
+            return 403
+        time.sleep(float(os.environ["WORK_SECONDS"]))
+        return 200
 
     def log_message(self, *_):
         pass
