@@ -24,6 +24,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/series/stats"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
@@ -40,6 +41,11 @@ func (a *app) shrinkCommand() *cobra.Command {
 shorter time limit. A reduction is kept if the smaller plan reproduces the
 violation about as often as before. Each candidate plan is run repeatedly until
 a statistical test accepts or rejects it.
+
+The search begins with the faults that were injected up to the failure. For an
+application, it reduces only the faults, and tries each candidate three times.
+It is done when one fault is left, unless the run is a simulation of a Go server
+or a built-in target, whose runs are fast.
 
 If the run has stalls or other faults at call sites, shrink also removes call
 sites, and lists the sites that remain.
@@ -112,17 +118,23 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 
 	explanation, _ := why.Read(store.Folder{Dir: v.Results.Dir}) // it only says what to try first
 
+	var info harness.RunInfo
+	if err := (store.Folder{Dir: v.Results.Dir}).ReadJSON(store.RunFile, &info); err != nil {
+		return err
+	}
+
 	began := time.Now()
 	deadline := began.Add(budget)
 	result, err := shrink.Run(ctx, shrink.Config{
-		Plan:         v.Plan,
-		Results:      v.Results,
-		MinClients:   workload.MinClients,
-		NeedsNoFault: explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.Want.Anomaly,
-		Violation:    v.Want.String(),
-		Reproduces:   func(res harness.Results) bool { return slices.Contains(repro.Violations(res), v.Want) },
-		Dir:          dir,
-		Deadline:     deadline,
+		Plan:            v.Plan,
+		Results:         v.Results,
+		MinClients:      workload.MinClients,
+		NeedsNoFault:    explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.Want.Anomaly,
+		StopsAtOneFault: info.Runtime != harness.VirtualRuntime || info.Servers().AreSupervised(),
+		Violation:       v.Want.String(),
+		Reproduces:      func(res harness.Results) bool { return slices.Contains(repro.Violations(res), v.Want) },
+		Dir:             dir,
+		Deadline:        deadline,
 		NthRun: func(p plans.Plan, n int) plans.Plan {
 			series, err := a.runner.Series(p)
 			if err != nil {
@@ -145,7 +157,18 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if wanted != "" {
 		resume = resume.With("violation", wanted)
 	}
-	return shrinkOutcome{app: a, original: v, Result: result, took: time.Since(began), resume: resume}.present(ctx)
+	return shrinkOutcome{app: a, original: v, before: sizeAsRun(v, info), Result: result, took: time.Since(began), resume: resume}.present(ctx)
+}
+
+// sizeAsRun describes a run with the faults that were injected, and for as long as its load lasted. Its plan may have allowed for more.
+func sizeAsRun(v repro.KnownViolation, info harness.RunInfo) string {
+	p := v.Plan
+	injected := slices.DeleteFunc(slices.Clone(v.Results.Faults), func(f harness.FaultResult) bool { return f.EndMS == nil && !f.TookEffect })
+	p.Schedule = p.Schedule[:min(len(p.Schedule), len(injected))]
+	if info.LoadEnd > 0 {
+		p.TimeLimit = min(p.TimeLimit, info.LoadEnd)
+	}
+	return p.Size()
 }
 
 // printCandidate prints one step of the search.
@@ -162,6 +185,7 @@ type shrinkOutcome struct {
 	shrink.Result
 	app      *app
 	original repro.KnownViolation
+	before   string // the size of the original run
 	took     time.Duration
 	resume   cmdline.Command // continues the search, but lacks the budget
 }
@@ -241,6 +265,9 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 		frequency = fmt.Sprintf("every time with seed %d", *o.Plan.Seed)
 	}
 	status := "the plan cannot be reduced further"
+	if o.IsOneFault {
+		status = "one fault is left"
+	}
 	if !o.Minimal {
 		status = "run the same command again to continue shrinking"
 	}
@@ -250,8 +277,9 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 
 	fmt.Fprintf(w, "✓ %s:\n", o.Plan.Size())
 	fmt.Fprintf(w, "  the violation recurred %s: %s\n", frequency, o.anomaly())
+	o.printFaults(w)
 	o.printSites(w)
-	fmt.Fprintf(w, "  before  %s\n", o.original.Plan.Size())
+	fmt.Fprintf(w, "  before  %s\n", o.before)
 	fmt.Fprintf(w, "  took    %s in %s; %s\n", harness.Counted(o.Runs, "run"), harness.HowLong(o.took), status)
 	if o.RunsLeft > 0 {
 		o.printBudget(w)
@@ -259,6 +287,24 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	fmt.Fprintf(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
 	fmt.Fprintf(w, "  do      %s\n", cmdline.New("explain", o.RunDir).Typed())
 	fmt.Fprintf(w, "          %s\n", cmdline.New("export", o.RunDir).Allowing(o.Plan.NeedsTrust()).With("to", "gotest").Typed())
+}
+
+// printFaults lists the faults of a plan that has few.
+func (o shrinkOutcome) printFaults(w io.Writer) {
+	const maxListed = 4
+	if len(o.Plan.Schedule) > maxListed {
+		return
+	}
+	label := "faults"
+	for _, line := range o.Plan.Schedule {
+		start := "at " + harness.At(line.At)
+		if line.When != "" {
+			start = "when " + line.When
+		}
+		text := fmt.Sprintf("%s for %s, %s", faultname.WithoutSites(line.Fault), harness.HowLong(line.For), start)
+		fmt.Fprintf(w, "  %-7s %s\n", label, report.Printable(text))
+		label = ""
+	}
 }
 
 // printSites lists the call sites of the smallest plan. It calls a site needed only if the search is complete, because an unfinished

@@ -46,26 +46,19 @@ func (p Plan) Size() string {
 // Boldest returns the smallest plans worth a first try, the smallest first: what led to the finding and nothing else.
 func (p Plan) Boldest(res harness.Results) []Smaller {
 	named := p.withEventsNamed(res)
+	if res.Spread != nil {
+		return withConsistentUpgrades(p.fitRegions(named.boldestOfApplication(res)))
+	}
+
 	cut := named.withObservedTimes(res).tidy()
 	if end := endOfFinding(res); end > 0 {
 		cut = cut.until(end + afterFaults)
 	}
-	keepsLoad := res.Spread != nil // three clients neither exhaust an application's pool nor cause a storm
 	var all []Smaller
-	if n := len(cut.Schedule); n > 1 {
-		last := cut
-		for range n - 1 {
-			last = last.withoutFault(0)
-		}
-		if !keepsLoad {
-			last = last.fewest()
-		}
-		all = append(all, Smaller{last.early(), "only the last fault"})
+	if len(cut.Schedule) > 1 {
+		all = append(all, Smaller{cut.onlyLastFault().fewest().early(), "only the last fault"})
 	}
-	if !keepsLoad {
-		all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"})
-	}
-	all = append(all, Smaller{cut.early(), "stop after the violation"})
+	all = append(all, Smaller{cut.fewest().early(), "fewer nodes, clients and keys"}, Smaller{cut.early(), "stop after the violation"})
 
 	// In simulation, a run that only ends earlier has the same history up to its end.
 	if p.Runtime == harness.VirtualRuntime && cut.TimeLimit < p.TimeLimit {
@@ -75,6 +68,67 @@ func (p Plan) Boldest(res harness.Results) []Smaller {
 		all = append(all, Smaller{named, "name the events"})
 	}
 	return withConsistentUpgrades(p.fitRegions(all))
+}
+
+// boldestOfApplication keeps the load, because three clients neither exhaust a pool nor cause a storm. It also keeps the time before the
+// first fault, without which a run has no baseline, and so no verdict.
+func (p Plan) boldestOfApplication(res harness.Results) (all []Smaller) {
+	p = p.withOnlySurvivalOf(res)
+	injected := p.upToFailure(res)
+	cut := injected.withObservedTimes(res).tidy().withoutIdleEnd()
+	if len(cut.Schedule) > 1 {
+		all = append(all, Smaller{cut.onlyLastFault().startingAt(cut.firstFaultTime()), "only the last fault"})
+	}
+	return append(all, Smaller{cut, "the faults up to the failure"})
+}
+
+// withOnlySurvivalOf drops the requirements about other faults than the first finding's. A run without those faults would be unknown.
+func (p Plan) withOnlySurvivalOf(res harness.Results) Plan {
+	needs, err := harness.ParseNeeds(p.Require)
+	if err != nil || len(needs.Survivals) == 0 || len(res.Findings) == 0 {
+		return p
+	}
+	needs.Survivals = slices.DeleteFunc(needs.Survivals, func(s harness.Survival) bool { return s.String() != string(res.Findings[0].Guarantee) })
+	p.Require = needs.String()
+	return p
+}
+
+// upToFailure removes the last faults, as far as they were never injected or began after the first finding.
+func (p Plan) upToFailure(res harness.Results) Plan {
+	failure := endOfFinding(res)
+	if len(res.Findings) > 0 {
+		failure = max(failure, res.Findings[0].At)
+	}
+	for last := len(p.Schedule) - 1; last >= 0; last-- {
+		mayBeCause := func(f harness.FaultResult) bool {
+			wasInjected := f.EndMS != nil || f.TookEffect
+			return f.ID == last && wasInjected && (failure == 0 || time.Duration(f.StartMS)*time.Millisecond <= failure)
+		}
+		if slices.ContainsFunc(res.Faults, mayBeCause) {
+			break
+		}
+		p = p.withoutFault(last)
+	}
+	return p
+}
+
+// withoutIdleEnd ends the load soon after the last fault. That of an application continues by itself until it has recovered.
+func (p Plan) withoutIdleEnd() Plan {
+	if len(p.Schedule) == 0 || slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return l.When != "" }) {
+		return p
+	}
+	var end time.Duration
+	for _, line := range p.Schedule {
+		end = max(end, line.At+line.For)
+	}
+	return p.until(end + afterFaults)
+}
+
+func (p Plan) onlyLastFault() Plan {
+	for range len(p.Schedule) - 1 {
+		p = p.withoutFault(0)
+	}
+	return p
 }
 
 // endOfFinding returns when the operations that prove the first finding had ended, or 0 if there are none.
@@ -134,20 +188,28 @@ func (p Plan) until(end time.Duration) Plan {
 }
 
 // early makes the faults come as soon as the clients have done some work.
-func (p Plan) early() Plan {
-	if len(p.Schedule) == 0 {
-		return p
-	}
-	first := slices.MinFunc(p.Schedule, func(a, b nemesis.Line) int { return cmp.Compare(a.At, b.At) }).At
-	if first <= beforeFaults || first >= p.TimeLimit {
+func (p Plan) early() Plan { return p.startingAt(beforeFaults) }
+
+// startingAt moves all faults forward, so that the first comes at a time, and shortens the load accordingly.
+func (p Plan) startingAt(start time.Duration) Plan {
+	first := p.firstFaultTime()
+	if first <= start || first >= p.TimeLimit {
 		return p
 	}
 	p.Schedule = slices.Clone(p.Schedule)
 	for i := range p.Schedule {
-		p.Schedule[i].At -= first - beforeFaults
+		p.Schedule[i].At -= first - start
 	}
-	p.TimeLimit = min(p.TimeLimit, (p.TimeLimit - first + beforeFaults + finest - 1).Truncate(finest))
+	p.TimeLimit = min(p.TimeLimit, (p.TimeLimit - first + start + finest - 1).Truncate(finest))
 	return p
+}
+
+// firstFaultTime returns 0 for a plan without faults.
+func (p Plan) firstFaultTime() time.Duration {
+	if len(p.Schedule) == 0 {
+		return 0
+	}
+	return slices.MinFunc(p.Schedule, func(a, b nemesis.Line) int { return cmp.Compare(a.At, b.At) }).At
 }
 
 // withoutFaults says that there are none. An empty schedule would mean those that the target recommends.

@@ -1,6 +1,7 @@
 package plans_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -57,5 +58,30 @@ func TestShrinkingBeginsWithTheTimesThatPacedFaultsHad(t *testing.T) {
 	}
 	if candidates := p.Boldest(res); !slices.ContainsFunc(candidates, hasObservedTimes) {
 		t.Errorf("got %+v", candidates)
+	}
+}
+
+func TestAnApplicationIsShrunkFromItsInjectedFaultsAndKeepsItsBaseline(t *testing.T) {
+	const s = time.Second
+	p := plans.Plan{Nodes: 1, Concurrency: "166", TimeLimit: time.Hour, Require: "durable,browse survives worker"}
+	for _, fault := range []string{"pause:db", "kill:api", "kill:worker", "kill:db"} {
+		p.Schedule = append(p.Schedule, nemesis.Line{For: time.Minute, Fault: fault, Paced: true})
+	}
+	res := harness.Results{
+		Spread:   &harness.FailureSpread{},
+		Findings: []harness.Finding{{Name: "stalled work", At: 26 * s}},
+		Faults: []harness.FaultResult{
+			{ID: 0, StartMS: 5000, EndMS: new(17_000.0)}, {ID: 1, StartMS: 20_000, EndMS: new(25_000.0)},
+			{ID: 2, StartMS: 90_000, EndMS: new(95_000.0)}, {ID: 3},
+		},
+	}
+
+	var got []string
+	for _, c := range p.Boldest(res) {
+		got = append(got, fmt.Sprintf("%s; from %s on; %s", c.Size(), c.Schedule[0].At, c.Require))
+	}
+	want := []string{"1 fault, 1 node, 166 clients, 12 s; from 5s on; durable", "2 faults, 1 node, 166 clients, 27 s; from 5s on; durable"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

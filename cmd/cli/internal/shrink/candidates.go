@@ -49,7 +49,13 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 	for i := range sites {
 		list = append(list, withoutSites(p, part{i, i + 1}))
 	}
+	if s.stopsAt(p) {
+		return list
+	}
 	for _, smaller := range p.Smaller() {
+		if s.isApplication() && !hasFewerFaults(smaller.Plan, p) {
+			continue
+		}
 		if enough := s.withEnoughClients(smaller.Plan); enough.Clients() > smaller.Clients() {
 			if enough.Clients() >= p.Clients() {
 				continue
@@ -59,6 +65,11 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 		list = append(list, candidate{Smaller: smaller})
 	}
 	return list
+}
+
+// hasFewerFaults is false for a plan without any, for which the run of an application has its baseline and its control.
+func hasFewerFaults(smaller, p plans.Plan) bool {
+	return len(smaller.Schedule) > 0 && len(smaller.Schedule) < len(p.Schedule) && smaller.TimeLimit == p.TimeLimit
 }
 
 // withEnoughClients raises the clients of a plan to the number that its workload needs.

@@ -8,6 +8,9 @@
 // Rejecting a reduction in simulation costs a run for every seed. The search therefore starts with quick passes, which try few seeds,
 // and remove call sites and faults in large parts. Call sites that the seed selected are first replaced with their names.
 //
+// A run of real processes or of a supervised simulation takes seconds or minutes, so such a search ends when one fault is left. The runs of
+// an application take longest, and need their load, so only their faults are reduced, and each candidate gets a few attempts.
+//
 // The outcome of every run is appended to a log in the output directory. A search that was killed resumes by replaying
 // that log.
 package shrink
@@ -36,6 +39,8 @@ const (
 	maxSampleSize = 60
 	// seedsPerPlan is how many seeds are tried for each candidate plan in simulation.
 	seedsPerPlan = 100
+	// applicationAttempts is how often a candidate plan of an application is tried, in any runtime.
+	applicationAttempts = 3
 )
 
 // quickPasses holds the number of seeds for each candidate in the passes that precede the thorough pass in simulation.
@@ -57,6 +62,8 @@ type Config struct {
 	MinClients int
 	// NeedsNoFault is set if the violation has been seen in a replay without faults.
 	NeedsNoFault bool
+	// StopsAtOneFault is set if runs take too long to reduce anything else, once a single fault is left.
+	StopsAtOneFault bool
 
 	// Violation identifies the violation in the log, so that searches for different violations can share Dir.
 	Violation string
@@ -81,8 +88,10 @@ type Result struct {
 	Rate    stats.Rate // how often Plan reproduced the violation
 	RunDir  string     // a run of Plan that contains the violation, or "" if the violation never recurred
 	Minimal bool       // the search was completed, so Plan cannot be reduced further
-	Runs    int        // the number of runs executed, not counting runs from the log
-	Sites   []Site     // the call sites that Plan names
+	// IsOneFault means that the search was completed by reaching a single fault, although the load may be larger than needed.
+	IsOneFault bool
+	Runs       int    // the number of runs executed, not counting runs from the log
+	Sites      []Site // the call sites that Plan names
 	// RunsLeft is an estimate of the runs that completing the search takes. It is 0 unless the deadline has ended the search.
 	RunsLeft int
 }
@@ -133,11 +142,20 @@ func (s *search) runsLeft(p plans.Plan) int {
 		perCandidate = seedsPerPlan
 	}
 	runs := sampleSize
+	if s.isApplication() {
+		perCandidate = applicationAttempts
+		runs = 1
+	}
 	for _, c := range s.candidates(p, true) {
 		runs += max(perCandidate-s.log.rate(c.Plan).Runs, 0)
 	}
 	return runs
 }
+
+func (s *search) isApplication() bool { return s.Results.Spread != nil }
+
+// stopsAt reports whether nothing but the call sites of a plan is worth reducing.
+func (s *search) stopsAt(p plans.Plan) bool { return s.StopsAtOneFault && len(p.Schedule) == 1 }
 
 // isFatal reports whether err is a real failure, rather than the deadline or an interrupt.
 func isFatal(ctx context.Context, err error) bool {
@@ -174,6 +192,10 @@ func (s *search) chooseStart(ctx context.Context) (best plans.Plan, expected flo
 		if accepted || err != nil {
 			return best, s.log.rate(best).Estimate(), err
 		}
+	}
+
+	if s.isApplication() {
+		return best, 0, nil
 	}
 
 	// The violation is intermittent. Measure its rate, because every reduction is compared with it.
@@ -246,7 +268,7 @@ func (s *search) reduce(ctx context.Context, smallest plans.Plan, expected float
 // try decides whether to accept a candidate, and reports the decision to OnTested.
 func (s *search) try(ctx context.Context, candidate plans.Smaller, expected float64) (accepted bool, err error) {
 	runsBefore := s.runs
-	if candidate.Runtime == harness.VirtualRuntime {
+	if candidate.Runtime == harness.VirtualRuntime || s.isApplication() {
 		accepted, err = s.testSeeds(ctx, candidate.Plan)
 	} else {
 		accepted, err = s.testRate(ctx, candidate.Plan, expected)
@@ -279,7 +301,7 @@ func (s *search) testRate(ctx context.Context, p plans.Plan, expected float64) (
 	}
 }
 
-// testSeeds reports whether any seed of the current pass reproduces the violation in simulation.
+// testSeeds reports whether any seed of the current pass reproduces the violation in simulation, or any attempt of an application does.
 func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
 	// Every accepted reduction yields another plan without faults. Only the first of them is worth every seed.
 	seeds := s.seeds
@@ -287,10 +309,15 @@ func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
 	if isFaultless && s.needsFault {
 		seeds = quickPasses[0]
 	}
+	batch := seeds
+	if s.isApplication() {
+		seeds = applicationAttempts
+		batch = 1 // most attempts succeed, and a concurrent one would slow the first down
+	}
 
 	found := func() bool { return s.log.hitWithin(p, seeds) }
 	for !found() && s.log.rate(p).Runs < seeds {
-		completed, err := s.repeat(ctx, p, seeds-s.log.rate(p).Runs, found)
+		completed, err := s.repeat(ctx, p, min(batch, seeds-s.log.rate(p).Runs), found)
 		if err != nil || completed == 0 {
 			return false, err
 		}
@@ -355,13 +382,15 @@ func (s *search) repeat(ctx context.Context, p plans.Plan, n int, stop func() bo
 func (s *search) finish(ctx context.Context, smallest plans.Plan, minimal bool) (Result, error) {
 	// Accepting a plan takes only a few runs. Use the remaining time to report a more precise rate.
 	rate := s.log.rate(smallest)
-	if ctx.Err() == nil && smallest.Runtime != harness.VirtualRuntime && rate.Hits > 0 && rate.Runs < sampleSize {
+	isSampled := smallest.Runtime != harness.VirtualRuntime && !s.isApplication()
+	if ctx.Err() == nil && isSampled && rate.Hits > 0 && rate.Runs < sampleSize {
 		if _, err := s.repeat(ctx, smallest, sampleSize-rate.Runs, never); isFatal(ctx, err) {
 			return Result{}, err
 		}
 	}
 
 	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs, Sites: s.namedSites(smallest)}
+	result.IsOneFault = minimal && s.stopsAt(smallest)
 	if result.Rate.Runs == 0 && ctx.Err() == nil && (s.lastErr != nil || minimal) {
 		return Result{}, fmt.Errorf("no run could be completed: %w", cmp.Or(s.lastErr, errNoResults))
 	}

@@ -371,3 +371,47 @@ func TestEstimatesWhatAnUnfinishedSearchNeeds(t *testing.T) {
 		t.Errorf("the estimate of %d runs is not enough, or far too much, for a search of %d", left, complete.runs)
 	}
 }
+
+func needsPause(p plans.Plan) bool {
+	return slices.ContainsFunc(p.Schedule, func(l nemesis.Line) bool { return l.Fault == "pause:one" })
+}
+
+func TestASlowSearchIsDoneWithOneFault(t *testing.T) {
+	system := newFakeSystem(t, 1, needsPause)
+	config := system.config(t.TempDir())
+	config.StopsAtOneFault = true
+	config.OnTested = func(candidate plans.Smaller, _ stats.Rate, _ bool) {
+		if len(candidate.Schedule) == 1 && candidate.Clients() < 3 {
+			t.Errorf("the search continued with %s", candidate.How)
+		}
+	}
+
+	result, err := Run(t.Context(), config)
+	if err != nil || !result.IsOneFault || !needsPause(result.Plan) || len(result.Plan.Schedule) != 1 {
+		t.Errorf("got %+v, %v", result, err)
+	}
+}
+
+func TestAnApplicationKeepsItsLoadAndTakesFewRuns(t *testing.T) {
+	for _, runtime := range []string{harness.VirtualRuntime, harness.ContainerRuntime} {
+		for injected, maxRuns := range map[int]int{1: 1, 3: 1, 4: 12} {
+			system := newFakeSystem(t, 1, func(p plans.Plan) bool { return injected == 1 || needsPause(p) })
+			config := system.config(t.TempDir())
+			config.Plan.Runtime = runtime
+			config.StopsAtOneFault = true
+			config.Results.Spread = &harness.FailureSpread{}
+			config.Results.Findings[0].Ops = nil
+			for id, line := range config.Plan.Schedule[:injected] {
+				config.Results.Faults = append(config.Results.Faults, harness.FaultResult{ID: id, StartMS: float64(line.At.Milliseconds()), TookEffect: true})
+			}
+
+			result, err := Run(t.Context(), config)
+			if err != nil || !result.IsOneFault || result.Runs > maxRuns {
+				t.Fatalf("%s, %d faults: got %+v, %v", runtime, injected, result, err)
+			}
+			if p := result.Plan; p.Clients() != config.Plan.Clients() || p.Schedule[0].At < config.Plan.Schedule[0].At {
+				t.Errorf("%s, %d faults: the load or the baseline has shrunk:\n%s", runtime, injected, p.Text())
+			}
+		}
+	}
+}
