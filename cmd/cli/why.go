@@ -1,15 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -19,26 +18,31 @@ import (
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
-	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
-const whyHelp = `why finds out what the violation in a simulated run's headline needs: which
-faults, which messages between the nodes, and from which moment it is likely.
+const whyHelp = `why finds the cause of the violation in a run's headline. It says what had
+changed in each service, from which moment the violation is likely, and which
+faults and messages it needs. It prints each answer as soon as it has it.
 
-The evidence consists of futures. A future is a replay that is identical to the
-run up to some moment, and uses other random numbers from then on. It fails if
-it has the same violation. why compares futures with and without each fault, and
-withholds messages to see which of them must arrive.
+If the run was not simulated, why first searches for the same violation in
+simulation. It then replays that run with and without each fault, and withholds
+messages to see which of them must arrive. It skips the messages of an
+application and of a failed recovery, which no single message explains.
 
-why adds a sequence diagram to the run's report.html. It also writes why.json,
-and messages.jsonl, which lists every message between two nodes. A zip is first
-extracted to the --out directory.
+--full adds the evidence, which consists of futures. A future is a replay that
+is identical to the run up to some moment, and uses other random numbers from
+then on. It fails if it has the same violation.
+
+why adds a sequence diagram to the simulated run's report.html. It also writes
+why.json, and messages.jsonl, which lists every message between two nodes. A zip
+is first extracted to the --out directory.
 
 Exit codes:
 
   0    the violation was analyzed
   2    usage error
-  3    the replay did not match the run, or the time budget ran out
+  3    the violation did not occur in simulation, the replay did not match the
+       run, or the time budget ran out
   4    the replays failed
   130  interrupted`
 
@@ -48,7 +52,7 @@ func (a *app) whyCommand() *cobra.Command {
 	var options investigate.WhyOptions
 	c := &cobra.Command{
 		Use:   "why RUN",
-		Short: "find the faults and messages that a simulated violation needs",
+		Short: "find the cause of a violation",
 		Long:  whyHelp,
 		Example: `  capsize why latest-failed
   capsize why latest-failed --futures 30 --violation "lost write"
@@ -68,9 +72,10 @@ func (a *app) whyCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
 	c.Flags().BoolVar(&o.json, "json", false, "print the explanation as JSON (the format of why.json) instead of text")
+	c.Flags().BoolVar(&o.full, "full", false, "print the evidence for each answer")
 	c.Flags().IntVar(&options.Futures, "futures", investigate.DefaultFutures,
 		"maximum number of futures for each question; more futures give surer answers, and 0 only records the messages and draws the diagram")
-	c.Flags().DurationVar(&options.Budget, "budget", 10*time.Minute, "time budget for the futures")
+	c.Flags().DurationVar(&options.Budget, "budget", 10*time.Minute, "time budget for the futures, and as much again for a search in simulation")
 	c.Flags().StringVar(&request.Violation, "violation", "",
 		`name of the violation to explain, such as "stale read" (default: that of the run's headline)`)
 	c.Flags().IntVar(&request.Jobs, "jobs", 0, "number of concurrent replays (default: one for each processor)")
@@ -78,6 +83,19 @@ func (a *app) whyCommand() *cobra.Command {
 }
 
 func (a *app) why(ctx context.Context, ref string, o output, request investigate.Request) error {
+	screen := &whyScreen{w: a.Stdout, isFull: o.full}
+	if o.json {
+		screen.w = io.Discard
+	}
+	if a.repeater.NeedsSearch(ref, o.out) {
+		found, err := a.findInSimulation(ctx, ref, o, request, screen)
+		if err != nil || found.Dir == "" {
+			return err
+		}
+		ref = found.Dir
+		request.Violation = found.Anomaly
+	}
+
 	run, err := a.repeater.SimulatedRun(ref, o.out, "capsize why")
 	if err == nil {
 		err = a.repeater.Extract(&run, o.out)
@@ -85,7 +103,8 @@ func (a *app) why(ctx context.Context, ref string, o output, request investigate
 	if err != nil {
 		return err
 	}
-	response, err := a.repeater.Investigate(ctx, run, request)
+	res, resultsErr := a.records.ResultsOf(ctx, run.Folder)
+	response, err := a.repeater.InvestigateAloud(ctx, run, request, func(answer investigate.Answer) { screen.answer(answer, res) })
 	if err != nil {
 		return err
 	}
@@ -97,21 +116,45 @@ func (a *app) why(ctx context.Context, ref string, o output, request investigate
 	case e.Incomplete:
 		a.exit = ExitUnknown
 	}
-
-	res, err := a.records.ResultsOf(context.WithoutCancel(ctx), run.Folder)
-	if err == nil {
-		err = report.Write(res)
+	if resultsErr == nil {
+		resultsErr = report.Write(res)
 	}
-	a.Warn(err)
+	a.Warn(resultsErr)
 
 	if o.json {
 		return a.PrintJSON(e)
 	}
-	printExplanation(a.Stdout, e, res, run)
+	screen.ending(e, run)
 	if a.exit == ExitUnknown {
 		printNeededBudget(a.Stdout, e, run.Command("why"), request)
 	}
 	return nil
+}
+
+// findInSimulation first prints what a real run shows by itself. It sets the exit code if the search finds nothing.
+func (a *app) findInSimulation(ctx context.Context, ref string, o output, request investigate.Request, screen *whyScreen) (repro.Found, error) {
+	v, err := a.repeater.KnownViolation(ctx, ref, o.out)
+	if err == nil {
+		err = v.LookFor(request.Violation)
+	}
+	if err != nil {
+		return repro.Found{}, err
+	}
+	finding := v.Results.Findings[0]
+	screen.beginning(finding, cmp.Or(finding.At, time.Duration(v.Results.DurationMS)*time.Millisecond), v.Results)
+
+	options := repro.Options{Out: o.out, Jobs: request.Jobs, Violation: request.Violation}
+	found, err := a.repeater.FindInSimulation(ctx, ref, options, time.Now().Add(request.Why.Budget))
+	switch {
+	case ctx.Err() != nil:
+		a.exit = ExitInterrupted
+		return repro.Found{}, nil
+	case found.Dir == "":
+		a.exit = ExitUnknown
+	default:
+		screen.row("replay", fmt.Sprintf("the same violation occurs in simulation with seed %d; the times below are from that run", found.Seed))
+	}
+	return found, err
 }
 
 // printNeededBudget says how long an analysis takes whose budget has run out.
@@ -126,50 +169,4 @@ func printNeededBudget(w io.Writer, e *why.Explanation, again cmdline.Command, r
 	}
 	fmt.Fprintf(w, "  needs     about %s for %s:\n", plans.Short(needed), harness.Counted(replays, "replay"))
 	fmt.Fprintf(w, "            %s\n", again.With("budget", plans.Short(needed)).Typed())
-}
-
-// whyLabelWidth is the width of the first column of an explanation.
-const whyLabelWidth = 12
-
-func printExplanation(w io.Writer, e *why.Explanation, res harness.Results, run repro.SimulatedRun) {
-	v := e.Violation
-	headline := v.Finding.Name + " at " + harness.At(v.At)
-	if example := report.Example(res, v.Finding); !strings.EqualFold(example, v.Finding.Name) {
-		headline += ": " + example
-	}
-	fmt.Fprintln(w, console.Hanging("✗ ", console.OneLine(headline), console.Width(w)))
-	fmt.Fprintln(w)
-	printConclusions(w, "faults", e.FaultConclusions())
-	printConclusions(w, "moment", e.MomentConclusions())
-	printConclusions(w, "messages", e.MessageConclusions())
-
-	basis := harness.Counted(e.Replays, "replay") + ". " + why.Legend
-	switch {
-	case e.Futures == 0:
-		basis = harness.Counted(e.Diagram.Recorded, "message") + " in a replay with an identical history; no futures were run"
-	case e.Incomplete:
-		basis = "incomplete: interrupted, or stopped by --budget, after " + harness.Counted(e.Replays, "replay")
-	}
-	fmt.Fprintln(w, console.Hanging("  evidence  ", basis, console.Width(w)))
-
-	fmt.Fprintf(w, "  diagram   %s\n", shell.Path(run.Folder.Path(store.ReportFile)))
-	fmt.Fprintf(w, "  debug     %s\n", e.AtDecision(run.Command("debug")).Typed())
-	if e.Moment != nil {
-		fmt.Fprintf(w, "  test fix  %s\n", run.Command("repro").Enable("futures").Typed())
-	}
-}
-
-func printConclusions(w io.Writer, label string, conclusions []why.Conclusion) {
-	for _, c := range conclusions {
-		lead := fmt.Sprintf("  %-*s", whyLabelWidth-2, label)
-		label = ""
-		if c.Time != "" {
-			lead += c.Time + "  "
-		}
-
-		fmt.Fprintln(w, console.Hanging(lead, console.OneLine(c.Text), console.Width(w)))
-		if c.Evidence != "" {
-			fmt.Fprintln(w, console.Hanging(strings.Repeat(" ", whyLabelWidth+2), c.Evidence, console.Width(w)))
-		}
-	}
 }

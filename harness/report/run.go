@@ -102,3 +102,10 @@ func OutcomeOf(r harness.Results) Outcome { return layout.OutcomeOf(r) }
 
 // WorstExit returns the exit code for many runs.
 func WorstExit(exits []int) int { return exitcode.Worst(exits) }
+
+// Change says how a service differs after the fault of a finding. Service is the subject of the Clause, which ends with a colon if a Quote
+// from the service's log follows. All three are safe to print.
+type Change = run.Change
+
+// Changes compares each service before and after the fault of the first finding, and returns those that differ, the most suspect first.
+func Changes(in Input) []Change { return run.ChangesOf(in) }

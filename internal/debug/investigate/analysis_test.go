@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -377,5 +378,64 @@ func TestAMessageThatAnyResponseNeedsIsNoCause(t *testing.T) {
 	all[60].Kind = "install snapshot"
 	if got := m.explain(t).Messages; len(got.Found) != 1 || got.Found[0].ID != all[60].ID {
 		t.Errorf("%+v, want the rare message as the cause", got)
+	}
+}
+
+func TestAFailedRecoveryWithAControlTakesAtMostOneReplay(t *testing.T) {
+	for name, c := range map[string]struct {
+		model
+		want    []why.Need
+		replays int
+	}{
+		"one fault":               {model{faults: 1}, []why.Need{why.Needed}, 0},
+		"the last fault suffices": {model{faults: 3, chance: unlessOmitted(2)}, []why.Need{why.NotNeeded, why.NotNeeded, why.Needed}, 1},
+		"it needs an earlier one": {model{faults: 2, chance: unlessOmitted(0)}, []why.Need{why.Unclear, why.Needed}, 1},
+	} {
+		a := c.analysis(2)
+		a.Violation.Finding.Guarantee = harness.Recovers
+		a.hasControl = true
+		if err := a.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		var got []why.Need
+		for _, f := range a.Faults {
+			got = append(got, f.Need)
+		}
+		if !slices.Equal(got, c.want) || a.lab.replays != c.replays || !a.IsAboutLastingState() {
+			t.Errorf("%s: got %q after %d replays", name, got, a.lab.replays)
+		}
+	}
+}
+
+// unlessOmitted returns the chance of a violation that needs exactly one fault.
+func unlessOmitted(fault int) func(replay.Order) float64 {
+	return func(o replay.Order) float64 {
+		if o.Omit.Has(fault) || o.Future != 0 && o.ForkAt == 0 {
+			return 0
+		}
+		return 1
+	}
+}
+
+func TestEachAnswerIsToldBeforeTheNextSearch(t *testing.T) {
+	for isApplication, want := range map[bool][]why.Topic{
+		false: {why.AboutMoment, why.AboutFaults, why.AboutMessages},
+		true:  {why.AboutMoment, why.AboutFaults},
+	} {
+		a := model{faults: 1, chance: unlessOmitted(0)}.analysis(2)
+		if isApplication {
+			a.recorded.Info.Application = &harness.Application{}
+		}
+		var got []why.Topic
+		a.onAnswer = func(about why.Topic, e why.Explanation) {
+			got = append(got, about)
+			if about != why.AboutMessages && (len(e.Conclusions(about)) == 0 || e.Messages != nil) {
+				t.Errorf("the answer about the %s is %+v", about, e)
+			}
+		}
+		if err := a.run(t.Context()); err != nil || !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q; %v", got, want, err)
+		}
 	}
 }

@@ -24,9 +24,10 @@ const (
 	updatesFD   = 3
 )
 
-// update is a line of progress, or the final result.
+// update is a line of progress, an answer, or the final result.
 type update struct {
 	Progress *string   `json:",omitempty"`
+	Answer   *Answer   `json:",omitempty"`
 	Response *Response `json:",omitempty"`
 
 	Error                              string      `json:",omitempty"`
@@ -50,6 +51,7 @@ func ServeDelegated(ctx context.Context, flagValue string, s Subject) error {
 	// The run may have had variables from an earlier request, which the test does not set itself.
 	s.Test.Env = slices.Concat(request.StoredEnv, s.Test.Env, request.Env)
 	s.Progress = func(text string) { _ = updates.Encode(update{Progress: &text}) }
+	s.Answer = func(a Answer) { _ = updates.Encode(update{Answer: &a}) }
 
 	response, err := Serve(ctx, s, request)
 	if err == nil {
@@ -65,14 +67,17 @@ func ServeDelegated(ctx context.Context, flagValue string, s Subject) error {
 var errNoResponse = errors.New("the test ended without replaying the run")
 
 // readUpdates reads what [ServeDelegated] writes.
-func readUpdates(r io.Reader, progress func(string)) (Response, error) {
+func readUpdates(r io.Reader, to Subject) (Response, error) {
 	for updates := json.NewDecoder(r); ; {
 		var u update
 		switch err := updates.Decode(&u); {
 		case err != nil:
 			return Response{}, errNoResponse
 		case u.Progress != nil:
-			progress(*u.Progress)
+			to.Progress(*u.Progress)
+		case u.Answer != nil && to.Answer != nil:
+			to.Answer(*u.Answer)
+		case u.Answer != nil:
 		case u.Response != nil:
 			return *u.Response, nil
 		case u.Refused:

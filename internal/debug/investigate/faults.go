@@ -71,6 +71,34 @@ func (a *analysis) findNeededFaults(ctx context.Context) error {
 	return a.settleNoFault(ctx)
 }
 
+// isolateLastFault explains a failed recovery with at most one replay. The run has shown that the system had recovered until the last
+// fault, and its control that the load alone does no harm. What remains open is whether the earlier faults have contributed.
+func (a *analysis) isolateLastFault(ctx context.Context) error {
+	faults := a.faults()
+	earlier, last := faults[:len(faults)-1], faults[len(faults)-1]
+	evidence := why.Evidence{Need: why.Unclear}
+	if len(earlier) > 0 {
+		alone := experiment{from: earlier[0].Began, omit: a.withoutSkipped(a.omittedFrom(a.end()), 0), horizon: wholeRun(a.recorded), ownFirst: true}
+		for _, s := range earlier {
+			alone.omit = alone.omit.With(s.ID)
+		}
+
+		var err error
+		if evidence.Without, err = a.lab.sample(ctx, 1, alone); err != nil {
+			return err
+		}
+		if evidence.Without.Hits > 0 {
+			evidence.Need = why.NotNeeded
+		}
+	}
+
+	for _, s := range earlier {
+		a.Faults = append(a.Faults, why.Fault{ID: s.ID, Name: faultName(s), Began: s.Began, Evidence: evidence})
+	}
+	a.Faults = append(a.Faults, why.Fault{ID: last.ID, Name: faultName(last), Began: last.Began, Evidence: why.Evidence{Need: why.Needed, ByControl: true}})
+	return nil
+}
+
 // confirmNeed omits only one fault from all that preceded the violation. The experiment that has shown the fault to be a cause may have
 // lacked later ones, which can cause the same violation.
 func (a *analysis) confirmNeed(ctx context.Context, f *why.Fault, tested experiment) (err error) {

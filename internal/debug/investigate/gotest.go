@@ -51,14 +51,14 @@ func TestPattern(name string) string {
 }
 
 // Serve builds the test from the module in the current directory, and lets it serve a request.
-func (t GoTest) Serve(ctx context.Context, request Request, progress func(string)) (Response, error) {
+func (t GoTest) Serve(ctx context.Context, request Request, to Subject) (Response, error) {
 	work, err := subprocess.TempDir("capsize-test-binary-")
 	if err != nil {
 		return Response{}, err
 	}
 	defer func() { _ = os.RemoveAll(work) }()
 
-	progress("building the tests of " + t.Package)
+	to.Progress("building the tests of " + t.Package)
 	dir, err := goCommand(ctx, "list", "-find", "-f", "{{.Dir}}", t.Package)
 	if err != nil {
 		return Response{}, errorOr(ctx, advice.Refuse("cannot find the package %s, whose test has created the run", t.Package).Because(err).
@@ -84,7 +84,7 @@ func (t GoTest) Serve(ctx context.Context, request Request, progress func(string
 	cmd := exec.Command(binary, "-test.run="+TestPattern(t.Name), fmt.Sprintf("-capsize.seed=%d", t.info.Seed),
 		"-capsize.time="+t.info.TimeLimit.String(), "-"+RequestFlag+"="+string(text))
 	cmd.Dir = dir
-	response, err := runDelegate(ctx, cmd, request.Debug != nil, progress)
+	response, err := runDelegate(ctx, cmd, request.Debug != nil, to)
 	if errors.Is(err, errNoResponse) {
 		if state := cmd.ProcessState; !state.Success() {
 			return response, errorOr(ctx, fmt.Errorf("%w: %s", err, state))
@@ -107,7 +107,7 @@ func goCommand(ctx context.Context, args ...string) (string, error) {
 }
 
 // runDelegate runs a test binary that calls [ServeDelegated]. An interactive one gets the terminal, and handles Ctrl-C itself.
-func runDelegate(ctx context.Context, cmd *exec.Cmd, interactive bool, progress func(string)) (Response, error) {
+func runDelegate(ctx context.Context, cmd *exec.Cmd, interactive bool, to Subject) (Response, error) {
 	updates, childsEnd, err := os.Pipe()
 	if err != nil {
 		return Response{}, err
@@ -137,7 +137,7 @@ func runDelegate(ctx context.Context, cmd *exec.Cmd, interactive bool, progress 
 	}
 	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Signal(syscall.SIGTERM) })()
 
-	response, err := readUpdates(updates, progress)
+	response, err := readUpdates(updates, to)
 	_ = cmd.Wait() // the response says more than the exit code
 	return response, err
 }

@@ -16,6 +16,14 @@ type Subject struct {
 	Child virtualtime.Child
 	// Progress is told what is being done, one call at a time.
 	Progress func(string)
+	// Answer, unless it is nil, is told each part of an explanation as soon as that is known.
+	Answer func(Answer)
+}
+
+// Answer is an explanation as far as it has got.
+type Answer struct {
+	About       why.Topic // the part that is new
+	Explanation why.Explanation
 }
 
 // Request says what to do with a stored run. Exactly one of its pointers is set.

@@ -24,6 +24,7 @@ func (s *session) why(ctx context.Context, o WhyOptions) (*why.Explanation, erro
 	if err != nil {
 		return nil, err
 	}
+	s.answer(why.AboutViolation, why.Explanation{Violation: violation})
 	if err := s.replayExactly(ctx); err != nil {
 		return nil, err
 	}
@@ -38,6 +39,8 @@ func (s *session) why(ctx context.Context, o WhyOptions) (*why.Explanation, erro
 
 	a := newAnalysis(s.newLab(violation), s.replayed, recorded, violation, o.Futures)
 	a.lab.onReplay = func() { s.Progress(a.stage + " · " + harness.Counted(a.lab.replays, "replay")) }
+	a.hasControl = s.stored.Info.Control != nil && s.stored.Info.Control.Error == ""
+	a.onAnswer = s.answer
 	limited, cancel := context.WithTimeout(ctx, o.Budget)
 	defer cancel()
 	err = a.run(limited)
@@ -50,6 +53,12 @@ func (s *session) why(ctx context.Context, o WhyOptions) (*why.Explanation, erro
 	a.Points = a.points()
 	a.Diagram = a.diagram()
 	return &a.Explanation, s.save(&a.Explanation)
+}
+
+func (s *session) answer(about why.Topic, e why.Explanation) {
+	if s.Answer != nil {
+		s.Answer(Answer{About: about, Explanation: e})
+	}
 }
 
 // save writes why.json, unless that would replace a complete analysis with less. Once the bug is fixed, it could not be made again.
@@ -72,10 +81,12 @@ func (s *session) requireViolation(ctx context.Context) (why.Violation, error) {
 // analysis fills in an explanation by running experiments.
 type analysis struct {
 	why.Explanation
-	lab      *lab
-	recorded harness.Recorded
-	messages []messages.Message
-	stage    string // what is being done
+	lab        *lab
+	recorded   harness.Recorded
+	messages   []messages.Message
+	hasControl bool                             // the stored run was compared with the same load without faults
+	onAnswer   func(why.Topic, why.Explanation) // may be nil
+	stage      string                           // what is being done
 }
 
 func newAnalysis(l *lab, recorded harness.Recorded, all []messages.Message, v why.Violation, futures int) *analysis {
@@ -84,25 +95,45 @@ func newAnalysis(l *lab, recorded harness.Recorded, all []messages.Message, v wh
 	}
 }
 
+// stage is one search of an analysis.
+type stage struct {
+	name    string
+	run     func(context.Context) error
+	answers why.Topic // "" if it only prepares later stages
+}
+
+// stages returns the searches that can explain the kind of violation. No single message decides whether a system recovers. The messages
+// of an application are its queries, without each of which any check may pass.
+func (a *analysis) stages() []stage {
+	isRecovery := a.Violation.Finding.Guarantee == harness.Recovers
+	if isRecovery && a.hasControl && len(a.faults()) > 0 {
+		return []stage{{"omitting the earlier faults", a.isolateLastFault, why.AboutFaults}}
+	}
+
+	stages := []stage{
+		{"shortening the run", a.findHorizon, ""},
+		{"replaying without faults", func(ctx context.Context) error { return a.tryWithoutFaults(ctx, 2) }, ""},
+		{"finding the decisive moment", a.findMoment, why.AboutMoment},
+		{"omitting faults", a.findNeededFaults, why.AboutFaults},
+	}
+	if isRecovery || a.recorded.Info.Application != nil {
+		return stages
+	}
+	return append(stages, stage{"withholding messages", a.findNeededMessages, why.AboutMessages})
+}
+
 func (a *analysis) run(ctx context.Context) error {
 	if a.Futures == 0 {
 		return nil
 	}
 
-	stages := []struct {
-		name string
-		run  func(context.Context) error
-	}{
-		{"shortening the run", a.findHorizon},
-		{"replaying without faults", func(ctx context.Context) error { return a.tryWithoutFaults(ctx, 2) }},
-		{"finding the decisive moment", a.findMoment},
-		{"omitting faults", a.findNeededFaults},
-		{"withholding messages", a.findNeededMessages},
-	}
-	for _, stage := range stages {
+	for _, stage := range a.stages() {
 		a.stage = stage.name
 		if err := stage.run(ctx); err != nil {
 			return err
+		}
+		if stage.answers != "" && a.onAnswer != nil {
+			a.onAnswer(stage.answers, a.Explanation)
 		}
 	}
 	return nil

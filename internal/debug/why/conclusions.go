@@ -19,6 +19,31 @@ type Conclusion struct {
 	Need     Need   // "" unless the statement is about one fault or message
 }
 
+// Topic is a part of an explanation.
+type Topic string
+
+// The topics. Those with conclusions are named as their labels.
+const (
+	AboutViolation Topic = "violation"
+	AboutMoment    Topic = "moment"
+	AboutFaults    Topic = "faults"
+	AboutMessages  Topic = "messages"
+)
+
+// Conclusions returns what an explanation says about a topic.
+func (e *Explanation) Conclusions(about Topic) []Conclusion {
+	switch about {
+	case AboutMoment:
+		return e.MomentConclusions()
+	case AboutFaults:
+		return e.FaultConclusions()
+	case AboutMessages:
+		return e.MessageConclusions()
+	default:
+		return nil
+	}
+}
+
 // maxUnclear is how many unclear faults are listed individually.
 const maxUnclear = 2
 
@@ -66,6 +91,8 @@ func (e *Explanation) FaultConclusions() []Conclusion {
 func (v Evidence) conclusion(at time.Duration, subject string) Conclusion {
 	evidence := fmt.Sprintf("%s futures fail with it, and %s without it", fraction(v.With), fraction(v.Without))
 	switch {
+	case v.ByControl:
+		evidence = "the system worked until this fault, and under the same load without faults"
 	case v.Without.Runs == 0:
 		evidence = "no replay without it produced a verdict"
 	case v.With.Runs == 0:

@@ -97,7 +97,8 @@ type Need string
 
 // The possible needs.
 const (
-	// Needed means that no replay without it failed, and that significantly more failed with it.
+	// Needed means that no replay without it failed, and that significantly more failed with it. It is also the need of the
+	// fault after which an application did not recover: see [Evidence].ByControl.
 	Needed Need = "needed"
 	// OneCause means that a fault is needed once the later faults are omitted, but that a replay with those failed without it.
 	OneCause Need = "one of several causes"
@@ -114,6 +115,8 @@ type Evidence struct {
 	Without stats.Rate `json:"without"`
 	// Others counts the replays without it that had a different violation.
 	Others int `json:"others,omitempty"`
+	// ByControl means that the evidence is the run's own control, and that no futures were compared.
+	ByControl bool `json:"by_control,omitempty"`
 }
 
 // Fault is a fault of the run.
@@ -173,6 +176,12 @@ type Term struct {
 
 // NeedsNoFault reports whether the violation was seen in a run without faults.
 func (e *Explanation) NeedsNoFault() bool { return e.WithoutFaults.Hits > 0 }
+
+// IsAboutLastingState reports whether the violation is an application's failure to recover. The logs show its cause, and no sequence of
+// messages or moment in a debugger does.
+func (e *Explanation) IsAboutLastingState() bool {
+	return slices.ContainsFunc(e.Faults, func(f Fault) bool { return f.ByControl })
+}
 
 // NeedOf says whether the violation needs a fault. It returns "" if the fault was not tested.
 func (e *Explanation) NeedOf(fault int) Need {

@@ -115,10 +115,11 @@ func TestAFailureInContainersLeadsToAnExactReplay(t *testing.T) {
 	w.expect("capsize run compose.yaml"+onePowerLoss, exitcode.Violation, `simulate capsize repro \S+ (\\ )?--allow-command (\\ )?--runtime virtual`)
 
 	w.expect("docker tag capsize-standin/valkey "+tag, 0) // which has no redis-server
+	w.expect("cp -RL results/runs/latest real", 0)
 	w.expect("capsize repro latest --allow-command --runtime virtual", exitcode.Violation,
 		tag+" is another image now", `occurred in simulation with seed \d+: lost write`, "capsize why ")
 	w.expect("cp -RL results/runs/latest-failed found && capsize repro found --allow-command", exitcode.Violation, "reproduced exactly")
-	w.expect("capsize why found --allow-command", exitcode.Valid, "unplug")
+	w.expect("capsize why real --allow-command", exitcode.Valid, "lost write at .* occurs in simulation .* unplug")
 	w.expect("capsize debug found --allow-command -- -batch -ex bt", exitcode.Valid, "epoll_wait|aeMain")
 
 	plan := capsizetest.ReadFile(t, filepath.Join(w.dir, "found", "repro.yaml"))

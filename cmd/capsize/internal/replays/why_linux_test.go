@@ -80,7 +80,7 @@ func neededMessage(e *why.Explanation, kind string) (why.Message, bool) {
 func (u user) explainTwoLeaders() (store.Folder, string) {
 	u.Helper()
 	for run := range u.searchFor("two leaders", "../../../../results/gallery/raft-as-published/repro.yaml") {
-		output := u.expect(u.command("why %s", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
+		output := u.expect(u.command("why %s --full", run.Dir), cli.ExitValid, "two leaders", "95% confidence")
 		e := u.explanation(run)
 		isDecisiveHeartbeat := func(m messages.Message) bool {
 			return m.Kind == "heartbeat" && m.To == e.Violation.Node && m.DeliveredBetween(e.Messages.Since, e.Violation.At)
@@ -177,7 +177,7 @@ func (u user) hasLogged(run store.Folder, text string) bool {
 func TestAViolationThatNeedsNoFault(t *testing.T) {
 	u := newUser(t)
 	run := u.search("testdata/needless-fault.yaml")
-	u.expect(u.command("why %s --futures 4", run.Dir), cli.ExitValid, "needs no fault", "replays without any fault fail")
+	u.expect(u.command("why %s --futures 4 --full", run.Dir), cli.ExitValid, "needs no fault", "replays without any fault fail")
 
 	shrunk := t.TempDir()
 	u.expect(u.command("shrink %s --out %s --budget 5m", run.Dir, shrunk), cli.ExitValid)

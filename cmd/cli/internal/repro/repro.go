@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
@@ -43,6 +44,9 @@ type Options struct {
 	Futures    bool
 	Settings   ServerSettings
 	Runtime    string // "" means that of the run
+
+	until   time.Time   // no run starts after it, unless it is zero
+	onFound func(Found) // if it is set, a successful search in simulation prints nothing
 }
 
 // repetition repeats a run.
@@ -120,7 +124,7 @@ func (rp *Repeater) Repeat(ctx context.Context, ref string, r Options) (exit int
 
 // repeat makes the runs, prints what they showed, and returns the exit code.
 func (r *repetition) repeat(ctx context.Context) (exit int, err error) {
-	o := runner.BatchOptions{Out: r.Out, Jobs: r.Jobs, Runs: r.Runs}
+	o := runner.BatchOptions{Out: r.Out, Jobs: r.Jobs, Runs: r.Runs, Until: r.until}
 	if r.UntilFail {
 		o.Runs = 0 // the number of runs is unknown
 	}

@@ -1,6 +1,7 @@
 package repro
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,6 +33,22 @@ func inRuntime(p plans.Plan, runtime string) plans.Plan {
 // sameFaultRuns is how many runs of a search in simulation have the schedule of the real run. The others keep only its kinds of faults,
 // because simulated servers have another timing.
 const sameFaultRuns = 10
+
+// Found is a simulated run with the violation of a real one.
+type Found struct {
+	Dir     string
+	Seed    uint64
+	Anomaly string // the name of the violation, which need not be in the run's headline
+}
+
+// FindInSimulation searches for the violation of a real run until a deadline. If it finds none, it prints why, and Dir is "".
+func (rp *Repeater) FindInSimulation(ctx context.Context, ref string, o Options, deadline time.Time) (found Found, err error) {
+	o.Runtime = harness.VirtualRuntime
+	o.until = deadline
+	o.onFound = func(f Found) { found = f }
+	_, err = rp.Repeat(ctx, ref, o)
+	return found, err
+}
 
 // searchSimulation makes the repetition look for one simulated run with the violation of a real one.
 func (r *repetition) searchSimulation() {
@@ -74,6 +91,10 @@ func (r *repetition) tellSearch() {
 		return
 	}
 
+	if r.onFound != nil {
+		r.onFound(Found{Dir: r.shown, Seed: r.shownSeed, Anomaly: r.Want.Anomaly})
+		return
+	}
 	text := fmt.Sprintf("the violation occurred in simulation with seed %d: %s", r.shownSeed, anomaly)
 	fmt.Fprintln(r.Stdout, console.Hanging("✗ ", text, width))
 	why := cmdline.New("why", r.shown).Allowing(r.Plan.NeedsTrust())

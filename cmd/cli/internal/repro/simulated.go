@@ -92,12 +92,27 @@ func (rp *Repeater) refuseRealRun(run SimulatedRun, command string) error {
 		return refusal
 	}
 
-	target, err := rp.Runner.Parts.TargetOf(p)
-	if err != nil || !slices.Contains(plans.Runtimes(target), harness.VirtualRuntime) {
+	if !rp.canSimulate(p) {
 		return console.Suggest(refusal, cmdline.New("shrink", run.ref).Allowing(p.NeedsTrust()), "finds the faults that the violation needs")
 	}
 	search := cmdline.New("repro", run.ref).Allowing(p.NeedsTrust()).With("runtime", harness.VirtualRuntime)
 	return console.Suggest(refusal, search, "searches for the same violation in simulation")
+}
+
+func (rp *Repeater) canSimulate(p plans.Plan) bool {
+	target, err := rp.Runner.Parts.TargetOf(p)
+	return err == nil && slices.Contains(plans.Runtimes(target), harness.VirtualRuntime)
+}
+
+// NeedsSearch reports whether ref names a run that was not simulated, but whose plan can be.
+func (rp *Repeater) NeedsSearch(ref, out string) bool {
+	folder, err := rp.Records.FolderOf(out, runOfPlan(ref))
+	var info harness.RunInfo
+	if err != nil || folder.ReadJSON(store.RunFile, &info) != nil || info.Runtime == harness.VirtualRuntime {
+		return false
+	}
+	p, err := plans.Read(folder.Path(store.ReproFile))
+	return err == nil && rp.canSimulate(p)
 }
 
 // Extract copies a run that was unpacked into out, so that files that are added to it outlive this command.
@@ -130,7 +145,14 @@ func (rp *Repeater) Extract(run *SimulatedRun, out string) error {
 }
 
 // Investigate carries out a request about a run, and shows its progress.
-func (rp *Repeater) Investigate(ctx context.Context, run SimulatedRun, request investigate.Request) (response investigate.Response, err error) {
+func (rp *Repeater) Investigate(ctx context.Context, run SimulatedRun, request investigate.Request) (investigate.Response, error) {
+	return rp.InvestigateAloud(ctx, run, request, func(investigate.Answer) {})
+}
+
+// InvestigateAloud also passes on each answer at once. The progress is erased before that.
+func (rp *Repeater) InvestigateAloud(ctx context.Context, run SimulatedRun, request investigate.Request, tell func(investigate.Answer)) (
+	response investigate.Response, err error,
+) {
 	if request.Futures == nil { // which test a change
 		defer rp.Pin(ctx, run.Folder.Dir, run.plan)()
 	}
@@ -153,9 +175,15 @@ func (rp *Repeater) Investigate(ctx context.Context, run SimulatedRun, request i
 		view.Show(runner.Progress{Done: text})
 	}
 
+	subject := investigate.Subject{Progress: show}
+	subject.Answer = func(a investigate.Answer) {
+		view.Clear()
+		tell(a)
+	}
+
 	if run.goTest != nil {
 		request.StoredEnv = run.info.Env
-		return run.goTest.Serve(ctx, request, show)
+		return run.goTest.Serve(ctx, request, subject)
 	}
 
 	resolved, err := rp.Runner.Resolve(run.plan)
@@ -165,9 +193,9 @@ func (rp *Repeater) Investigate(ctx context.Context, run SimulatedRun, request i
 	if resolved.Test.Servers, err = rp.Runner.Build(ctx, resolved.Test); err != nil {
 		return response, err
 	}
-	child, err := resolved.VirtualChild()
-	if err != nil {
+	if subject.Child, err = resolved.VirtualChild(); err != nil {
 		return response, err
 	}
-	return investigate.Serve(ctx, investigate.Subject{Test: resolved.Test, Child: child, Progress: show}, request)
+	subject.Test = resolved.Test
+	return investigate.Serve(ctx, subject, request)
 }

@@ -15,7 +15,7 @@ import (
 type whySection struct {
 	Title    string
 	Lede     string
-	Sequence figure.Sequence
+	Sequence *figure.Sequence // nil if no diagram could explain the violation
 	Evidence []evidenceGroup
 	Basis    string
 }
@@ -37,7 +37,10 @@ func whySectionOf(in figure.Input) *whySection {
 
 	s := &whySection{
 		Title: fmt.Sprintf("Why: %s at %s", layout.Clean(e.Violation.Finding.Name, 80), harness.At(e.Violation.At)),
-		Lede:  whyLede(e), Sequence: figure.SequenceOf(in), Basis: whyBasis(e),
+		Lede:  whyLede(e), Basis: whyBasis(e),
+	}
+	if !e.IsAboutLastingState() {
+		s.Sequence = new(figure.SequenceOf(in))
 	}
 	if top := in.Results.Findings[0]; top.Name != e.Violation.Finding.Name || top.Impossible != e.Violation.Finding.Impossible {
 		s.Lede = "This is another example than the one above. " + s.Lede
@@ -99,6 +102,9 @@ func whyLede(e *why.Explanation) string {
 func whyBasis(e *why.Explanation) string {
 	if e.Futures == 0 {
 		return "No futures were run, so the diagram does not say which faults and messages are needed."
+	}
+	if e.IsAboutLastingState() {
+		return "This is based on the run, its control and " + harness.Counted(e.Replays, "further replay") + "."
 	}
 	basis := "This is based on " + harness.Counted(e.Replays, "replay") + ". " + why.Legend +
 		" The futures that locate the moment omit all later faults." +
