@@ -58,6 +58,16 @@ func (c *Comparison) choiceText() string {
 	return "no setting met the requirements"
 }
 
+// bugWarning qualifies a headline that recommends a setting with a known bug. It is "" otherwise.
+func (c *Comparison) bugWarning() string {
+	hasBugs := func(t *Compared) bool { return t.isRecommended() && len(t.dataBugs()) > 0 }
+	affected := c.bestSettings(hasBugs)
+	if len(affected) == 0 || !c.hasRequirements() {
+		return ""
+	}
+	return "Known bugs can affect the data of " + prose.And(namesOf(affected)) + ", under conditions that these runs did not meet."
+}
+
 // alternatives names few enough settings for one line.
 func alternatives(settings []*Compared) string {
 	const most = 3

@@ -23,10 +23,12 @@ const (
 	markUntested       mark = "–"
 )
 
-var markMeanings = []struct {
+type markMeaning struct {
 	mark    mark
 	meaning string
-}{
+}
+
+var markMeanings = []markMeaning{
 	{markKept, "kept"},
 	{markUnpromised, "kept, but not promised"},
 	{markHardlySearched, "hardly searched"},

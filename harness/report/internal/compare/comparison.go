@@ -130,7 +130,8 @@ func (c *Comparison) HTML(w io.Writer) error {
 	return templates().ExecuteTemplate(w, "compare.html", map[string]any{
 		"Differences": c.differencesText(),
 		"Answer":      c.Answer, "AnswerWords": strings.Fields(c.Answer), "Criteria": c.criteria(false) + c.distanceText(),
-		"Map": c.tradeoffMap(), "Footnotes": c.footnotes, "Eventual": c.eventualTable(),
+		"BugWarning": c.bugWarning(),
+		"Map":        c.tradeoffMap(), "Footnotes": c.footnotes, "Eventual": c.eventualTable(),
 		"Picture": c.picture(), "Terms": c.terms(), "Configured": c.configuredSettings(),
 		"Table": c.table(), "Legend": c.legend(c.columns()), "Noise": c.noiseText(), "Timeouts": c.timeoutsText(), "Method": c.method(),
 		"Commands": []layout.Fact{{Label: run.LabelRerun, Text: layout.RecordedCommand(c.Command)}},

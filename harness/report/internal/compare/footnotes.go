@@ -94,6 +94,9 @@ func (c *Comparison) violationCaveats(t *Compared) (all []string) {
 
 // shortcomings qualifies the verdict of a setting that kept the required guarantees.
 func (c *Comparison) shortcomings(t *Compared) (all []string) {
+	if t.placed.anomaly != "" && c.hasRequirements() {
+		all = append(all, "The requirements tolerate its anomaly: "+t.placed.anomaly+".")
+	}
 	if len(t.dataBugs()) > 0 {
 		all = append(all, "Has known bugs that affect data, but these runs did not meet their conditions.")
 	}

@@ -180,3 +180,30 @@ func TestALossInTheIdleRunCounts(t *testing.T) {
 		t.Errorf("%+v, with %+v", target.placed, lost)
 	}
 }
+
+func TestAnEntryOfTheMapSaysWhetherItMeetsTheRequirementsAndWhatWentWrong(t *testing.T) {
+	tolerated := staleRead
+	tolerated.Required = false
+	stale := func(f harness.Finding) figure.Input {
+		return withWrong(usualPartition(reporttest.Minority{ServesReads: true}), f, "read")
+	}
+	for name, c := range map[string]struct {
+		in       figure.Input
+		required harness.Guarantee
+		want     string
+	}{
+		"no anomaly":      {usualPartition(reporttest.Minority{}), harness.Durable, "✓ "},
+		"a violation":     {stale(staleRead), harness.Linearizable, "✗ stale read"},
+		"a tolerated one": {stale(tolerated), harness.Durable, "✓ stale read, which is tolerated"},
+		"no requirements": {stale(tolerated), harness.Nothing, " stale read"},
+	} {
+		target := searched(targetWith("kv", reporttest.WithPromise(c.in, harness.Durable, c.required)))
+		comparison := &Comparison{Targets: []*Compared{target}, Require: string(c.required)}
+		comparison.Finish()
+
+		entry := comparison.tradeoffMap().Rows[target.placed.data].Cells[target.placed.reach].Entries[0]
+		if got := string(entry.Mark) + " " + entry.Note; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

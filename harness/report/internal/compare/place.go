@@ -73,16 +73,19 @@ func (p position) isOnMap() bool { return p.data != dataUndecided && p.reach != 
 type placement struct {
 	position
 	evidence string // the directory of a run
+	anomaly  string // the name of the finding of that run which decides the row; "" if there is none
 	caveat   string // a sentence, if the runs alone do not explain the position
 }
 
 // placementOf places a setting. Only a partition has two sides.
 func placementOf(t *Compared, isPartition bool) placement {
 	p := placement{position: position{dataOutcomeOf(t.shown.Results.Findings...), reachUnknown}, evidence: t.Shown}
+	p.anomaly = decisiveAnomaly(t.shown.Results.Findings)
 	for _, run := range t.evidence {
 		if found := dataOutcomeOf(run.Results.Findings...); run.Kind.HasOwnFaults() && found > p.data {
 			p.data = found
 			p.evidence = run.Folder
+			p.anomaly = decisiveAnomaly(run.Results.Findings)
 		}
 	}
 	if isPartition {
@@ -96,6 +99,15 @@ func placementOf(t *Compared, isPartition bool) placement {
 		p.caveat = "No run measured both sides of the partition."
 	}
 	return p
+}
+
+// decisiveAnomaly names the first of the findings with the worst outcome for the data, or returns "".
+func decisiveAnomaly(findings []harness.Finding) string {
+	worst := dataOutcomeOf(findings...)
+	if worst == dataConsistent {
+		return ""
+	}
+	return layout.Clean(findings[slices.IndexFunc(findings, func(f harness.Finding) bool { return dataOutcomeOf(f) == worst })].Name, 60)
 }
 
 // dataOutcomeOf ignores the findings that are about the nodes, such as a crash.
@@ -117,20 +129,12 @@ func (c *Compared) questionConsistency(served reach) (dataOutcome, string) {
 	if len(c.measured) == 0 || c.cellOf(ownFaults).Result == correctness.Undecided {
 		return dataUndecided, c.undecidedText()
 	}
-	at := slices.IndexFunc(c.measured, func(in figure.Input) bool {
-		checks := in.Results.Checks
-		return len(checks) > 0 && checks[0].Verdict == harness.Valid && checks[0].Guarantee != harness.Converges
-	})
-	if at < 0 {
+	if !slices.ContainsFunc(c.measured, hasCheckedResults) {
 		return dataUndecided, "No run checked for stale or wrong results."
 	}
 
-	checked := c.measured[at].Results.Checks[0].Guarantee
-	for _, g := range slices.Sorted(maps.Keys(c.KnownViolations)) {
-		// A known loss needs another fault, such as a crash, but a weak read is weak under any.
-		if checked.Includes(g) && dataOutcomeOf(harness.Finding{Guarantee: g}) == dataStaleOrWrong {
-			return dataStaleOrWrong, earlierTestText(c.KnownViolations[g])
-		}
+	if g := c.knownWeakness(); g != "" {
+		return dataStaleOrWrong, earlierTestText(c.KnownViolations[g])
 	}
 
 	acceptedWrites := c.serves(run.HitSide, availability.Writes) || c.serves(run.OtherSide, availability.Writes)
@@ -138,6 +142,27 @@ func (c *Compared) questionConsistency(served reach) (dataOutcome, string) {
 		return dataUndecided, "Served both sides without an anomaly, so its runs cannot have tested the same data on both."
 	}
 	return dataConsistent, ""
+}
+
+// hasCheckedResults reports whether a run has passed a check for stale and wrong results.
+func hasCheckedResults(in figure.Input) bool {
+	checks := in.Results.Checks
+	return len(checks) > 0 && checks[0].Verdict == harness.Valid && checks[0].Guarantee != harness.Converges
+}
+
+// knownWeakness returns a guarantee that the runs have kept, but that an earlier test has shown the setting to lack, or "". A known loss
+// needs another fault, such as a crash, but a weak read is weak under any.
+func (c *Compared) knownWeakness() harness.Guarantee {
+	at := slices.IndexFunc(c.measured, hasCheckedResults)
+	if at < 0 {
+		return ""
+	}
+	for _, g := range slices.Sorted(maps.Keys(c.KnownViolations)) {
+		if c.measured[at].Results.Checks[0].Guarantee.Includes(g) && dataOutcomeOf(harness.Finding{Guarantee: g}) == dataStaleOrWrong {
+			return g
+		}
+	}
+	return ""
 }
 
 func (c *Compared) reach() reach {
