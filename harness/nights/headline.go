@@ -16,7 +16,7 @@ type news struct {
 	text string
 }
 
-// conclude sets the exit code, the headline and the details. The headline is the reason for the exit code.
+// conclude sets the exit code, the headline and the details. The headline is the reason for the exit code, and names any loss of data.
 func (n *Night) conclude(summary runcount.Summary, tonight []Run, isFirst bool) {
 	all := slices.Concat(n.newsOfFailures(), newsOfDisk(tonight), n.newsOfTests())
 	all = slices.Concat(all, n.newsOfRuns(summary, all), n.newsOfBudget())
@@ -27,9 +27,22 @@ func (n *Night) conclude(summary runcount.Summary, tonight []Run, isFirst bool) 
 
 	n.Exit = all[0].exit
 	n.Headline = all[0].text
+	if losing := n.losingTargets(); len(losing) > 0 {
+		n.Headline += " Acknowledged writes were lost in " + harness.Listed(losing, 3) + ", which breaks no promise."
+	}
 	for _, other := range all[1:] {
 		n.Details = append(n.Details, other.text)
 	}
+}
+
+// losingTargets returns the targets that have lost writes without failing the night.
+func (n *Night) losingTargets() (targets []string) {
+	for _, f := range n.Allowed {
+		if f.Guarantee == harness.Durable {
+			targets = appendNew(targets, f.Target)
+		}
+	}
+	return targets
 }
 
 // goodNews is the headline of a night that passes.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -127,6 +128,11 @@ func (n Names) List() []string {
 
 // NoVerdict reports whether the run proved nothing, so that it counts neither as passed nor as failed.
 func (r Run) NoVerdict() bool { return r.Verdict == harness.Unknown || r.Verdict == harness.Error }
+
+// hasAllowedLoss reports whether the run lost acknowledged writes that nothing had promised to keep.
+func (r Run) hasAllowedLoss() bool {
+	return r.Verdict == harness.Allowed && slices.ContainsFunc(r.Observations(), func(o Observation) bool { return o.Guarantee == harness.Durable })
+}
 
 // counted returns the run as a tally takes it.
 func (r Run) counted() runcount.Run {

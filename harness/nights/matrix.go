@@ -26,6 +26,9 @@ type Tally struct {
 	Unexcused int `json:"unexcused,omitempty"`
 	// Accepted counts those of Known that have only accepted failures.
 	Accepted int `json:"accepted,omitempty"`
+	// Allowed counts those of Passed that had an anomaly which violates no promise, and LostData those of them that lost writes.
+	Allowed  int `json:"allowed,omitempty"`
+	LostData int `json:"lost_data,omitempty"`
 }
 
 // matrix tallies the last nights of each target under each of the faults of this night.
@@ -105,6 +108,12 @@ func (t *Tally) add(r Run, s standing) {
 		}
 	case !r.Failed():
 		t.Passed += r.count()
+		if r.Verdict == harness.Allowed {
+			t.Allowed += r.count()
+		}
+		if r.hasAllowedLoss() {
+			t.LostData += r.count()
+		}
 	case s == unexpected:
 		t.New++
 	default:

@@ -445,3 +445,19 @@ func TestABugThatRemainsInItsFixedVersionFailsTheNight(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAllowedLossIsInTheHeadlineAndDoesNotLookLikeAPass(t *testing.T) {
+	history := several("1", "a", 2, harness.Allowed, 3, harness.Valid)
+	for i := range history {
+		if history[i].Verdict == harness.Allowed {
+			history[i].Failure = Fingerprint{Target: "a", Guarantee: harness.Durable, Anomaly: harness.LostWrite}
+		}
+	}
+	n := Judge(State{Name: "1"}, history)
+	if want := "No failures. Acknowledged writes were lost in a, which breaks no promise."; n.Exit != 0 || n.Headline != want {
+		t.Errorf("%q, exit code %d", n.Headline, n.Exit)
+	}
+	if got := n.Rows[0].Cells[0][0]; got.Allowed != 2 || got.LostData != 2 {
+		t.Errorf("the tally is %+v", got)
+	}
+}

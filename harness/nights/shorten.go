@@ -9,6 +9,7 @@ func Shorten(history []Run, tonight string) []Run {
 	type kind struct {
 		Run
 		outcomes string
+		hasLoss  bool
 	}
 	at := map[kind]int{}
 	var kept []Run
@@ -17,7 +18,7 @@ func Shorten(history []Run, tonight string) []Run {
 			kept = append(kept, r)
 			continue
 		}
-		alike := kind{Run: r}
+		alike := kind{Run: r, hasLoss: r.hasAllowedLoss()}
 		if r.Observed != nil {
 			alike.Observed = nil
 			alike.outcomes = "observed"

@@ -26,7 +26,7 @@ var readmeSteps = []readmeStep{
 	{prefix: "run sentinel", exit: exitcode.Violation, pattern: "VIOLATION sentinel: .* writes were lost .* was partitioned"},
 	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "Lost writes · served writes on both sides redis"},
 	{prefix: "why", isNightly: true, pattern: "lost write .* occurs in simulation .* partition:redis.leader"},
-	{prefix: "nightly", shortened: "--runs 1", isNightly: true, pattern: "Nightly run of"},
+	{prefix: "nightly", shortened: "--runs 3", isNightly: true, exit: exitcode.Violation, pattern: "lost write .* Nightly run of"},
 	{prefix: "run results", isNightly: true, exit: exitcode.Violation, pattern: `VIOLATION \d+ of 10 runs of etcd@3.7.5`},
 }
 

@@ -156,6 +156,8 @@ func outcomeOfNight(v nightdir.Verdict) report.Outcome {
 		return outcomeOf(harness.Error)
 	case v.Finished && v.Exit == exitcode.TooSlow:
 		return report.OutcomeOf(harness.Results{Verdict: harness.Valid, Missed: []string{"a requirement"}})
+	case v.Finished && v.Exit == exitcode.Valid && v.LostData:
+		return report.OutcomeOf(harness.Results{Verdict: harness.Allowed, Findings: []harness.Finding{{Guarantee: harness.Durable}}})
 	case v.Finished && v.Exit == exitcode.Valid:
 		return outcomeOf(harness.Valid)
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -17,11 +18,14 @@ type Verdict struct {
 	Headline string `json:"headline"`
 	Finished bool   `json:"finished"`
 	Shard    string `json:"shard,omitempty"`
+	// LostData is set if a run lost acknowledged writes without failing the night.
+	LostData bool `json:"lost_data,omitempty"`
 }
 
 // VerdictOf returns the verdict that [nights.Judge] has reached.
 func VerdictOf(n nights.Night) Verdict {
-	return Verdict{Exit: n.Exit, Headline: n.Headline, Finished: n.Finished, Shard: n.Shard}
+	lostData := slices.ContainsFunc(n.Allowed, func(f nights.Failure) bool { return f.Guarantee == harness.Durable })
+	return Verdict{Exit: n.Exit, Headline: n.Headline, Finished: n.Finished, Shard: n.Shard, LostData: lostData}
 }
 
 // Verdicts has verdicts by the names of their nights.

@@ -362,3 +362,26 @@ func TestANightWithoutRunsSaysWhy(t *testing.T) {
 }
 
 func TestMain(m *testing.M) { testtier.Compute(m) }
+
+func TestARunWithAnAnomalyIsNeverShownAsPassed(t *testing.T) {
+	for tally, want := range map[nights.Tally]string{
+		{Passed: 3}:                          "✓ 3 of 3 passed",
+		{Passed: 3, Allowed: 1}:              "△ 1 of 3 had an anomaly",
+		{Passed: 3, Allowed: 2, LostData: 1}: "△ 1 of 3 lost data",
+	} {
+		if cell := gridCellOf(tally); cell.Sign+" "+cell.About != want {
+			t.Errorf("%+v: got %+v, want %q", tally, cell, want)
+		}
+	}
+}
+
+func TestABoundThatSaysNothingIsLeftOut(t *testing.T) {
+	rows := testedRows([]nights.Tested{
+		{Runs: 2, Failed: 2, Bound: 1}, {Runs: 3, Failed: 1, Bound: 0.87}, {Runs: 10, Bound: 0.26}, {Runs: 1000, Failed: 600, Bound: 0.63},
+	})
+	for i, want := range []string{"", "", "at most 26%", "at most 63%"} {
+		if rows[i].Bound != want {
+			t.Errorf("row %d: got %q, want %q", i, rows[i].Bound, want)
+		}
+	}
+}

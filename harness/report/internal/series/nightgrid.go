@@ -82,6 +82,10 @@ func gridCellOf(t nights.Tally) gridCell {
 		return gridCell{"known", "•", of(t.Known, "failed")}
 	case t.NoVerdict > t.Passed, t.Unexcused > 0:
 		return gridCell{"none", "?", of(t.NoVerdict, "reached no verdict")}
+	case t.LostData > 0:
+		return gridCell{"allowed", "△", of(t.LostData, "lost data")}
+	case t.Allowed > 0:
+		return gridCell{"allowed", "△", of(t.Allowed, "had an anomaly")}
 	case t.Passed > 0:
 		return gridCell{"passed", "✓", of(t.Passed, "passed")}
 	}

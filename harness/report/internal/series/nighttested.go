@@ -19,7 +19,7 @@ import (
 type testedRow struct {
 	Target, Runs, Operations, Strikes string
 	Kinds                             string // kill 120, pause 31
-	Bound                             string // at most 1.5%
+	Bound                             string // at most 1.5%; "" if it would say nothing
 	Repeats                           string // a sentence without its period, or ""
 }
 
@@ -28,7 +28,9 @@ func testedRows(tested []nights.Tested) []testedRow {
 	for _, t := range tested {
 		row := testedRow{
 			Target: layout.TargetName(t.Target), Runs: harness.Number(t.Runs), Operations: harness.Number(t.Operations), Strikes: harness.Number(t.Strikes),
-			Bound: "at most " + layout.PercentRoundedUp(t.Bound),
+		}
+		if isInformative(t) {
+			row.Bound = "at most " + layout.PercentRoundedUp(t.Bound)
 		}
 		var kinds []string
 		for _, kind := range slices.SortedFunc(maps.Keys(t.Kinds), func(a, b string) int { return cmp.Or(t.Kinds[b]-t.Kinds[a], strings.Compare(a, b)) }) {
@@ -41,6 +43,12 @@ func testedRows(tested []nights.Tested) []testedRow {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// isInformative reports whether the bound on a failure rate rules out a good part of the rates that are possible.
+func isInformative(t nights.Tested) bool {
+	const maxBound, maxUncertainty = 0.99, 0.4
+	return t.Bound <= maxBound && t.Bound-float64(t.Failed)/float64(max(t.Runs, 1)) <= maxUncertainty
 }
 
 // coverageRow is a [nights.Coverage] in words.
@@ -91,8 +99,11 @@ func printTested(p *layout.Printer, night nightPage, dir string) {
 			break
 		}
 		row := night.Tested[i]
-		text := fmt.Sprintf("Tested %s: %s with %s and %s. With 95%% confidence, %s of such runs fail.", row.Target,
-			harness.Counted(t.Runs, "run"), harness.Counted(t.Operations, "operation"), harness.Counted(t.Strikes, "fault"), row.Bound)
+		text := fmt.Sprintf("Tested %s: %s with %s and %s.", row.Target,
+			harness.Counted(t.Runs, "run"), harness.Counted(t.Operations, "operation"), harness.Counted(t.Strikes, "fault"))
+		if row.Bound != "" {
+			text += " With 95% confidence, " + row.Bound + " of such runs fail."
+		}
 		if row.Repeats != "" {
 			text += " " + row.Repeats + "."
 		}
@@ -111,7 +122,7 @@ func writeTested(m *layout.Markdown, night nightPage) {
 	m.Heading("What was tested")
 	var rows [][]string
 	for _, t := range night.Tested {
-		rows = append(rows, []string{t.Target, t.Runs, t.Operations, t.Strikes, t.Bound})
+		rows = append(rows, []string{t.Target, t.Runs, t.Operations, t.Strikes, cmp.Or(t.Bound, "–")})
 	}
 	m.Table([]string{"target", "runs", "operations", "faults", "failure rate (95% confidence)"}, "--- --: --: --: ---", rows)
 
