@@ -114,7 +114,7 @@ func checkSelector(kind, selector string, roles harness.Roles) error {
 	switch {
 	case selector == "", namesRegion(selector, roles):
 		return nil
-	case hasTrait(kind, takesGroups):
+	case hasTrait(kind, takesGroups), Targets(selector).isLink():
 		return checkShape(Shape(selector), roles)
 	case kind == "clients":
 		return cmp.Or(checkTargets(Targets(selector), roles), checkServing(Targets(selector), roles))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -14,6 +15,7 @@ import (
 type shaped struct {
 	harness.Shaper
 	nodes  []string
+	sides  [][]string // nil unless only the links between them are shaped
 	links  []harness.Link
 	before map[harness.Link]harness.Traffic
 }
@@ -35,15 +37,28 @@ func around(all, some []string) []harness.Link {
 	})
 }
 
-// shape chooses nodes and shapes all links from and to them.
+// isLink reports whether targets such as "api|db" name the links between two sides, as a [Shape] does.
+func (t Targets) isLink() bool { return strings.Contains(string(t), "|") }
+
+// linksOf chooses nodes with all links from and to them, or the links between two sides.
+func linksOf(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets Targets) (hit shaped, err error) {
+	if targets.isLink() {
+		planned, err := Shape(targets).plan(ctx, cluster, rng)
+		return shaped{nodes: slices.Concat(planned.sides...), sides: planned.sides, links: planned.links}, err
+	}
+	all := nodeNames(cluster)
+	hit.nodes, err = chosenNames(ctx, targets, cluster, rng, len(all))
+	hit.links = around(all, hit.nodes)
+	return hit, err
+}
+
+// shape shapes the [linksOf] some targets.
 func shape(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets Targets, s harness.Shaping,
 ) (hit shaped, err error) {
-	all := nodeNames(cluster)
-	hit.Shaper = harness.ShaperOf(ctx, cluster)
-	if hit.nodes, err = chosenNames(ctx, targets, cluster, rng, len(all)); err != nil {
+	if hit, err = linksOf(ctx, cluster, rng, targets); err != nil {
 		return shaped{}, err
 	}
-	hit.links = around(all, hit.nodes)
+	hit.Shaper = harness.ShaperOf(ctx, cluster)
 	if hit.before, err = hit.Traffic(ctx); err != nil {
 		return shaped{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
@@ -73,9 +88,14 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		return harness.Injection{}, err
 	}
 	links := harness.Counted(len(hit.links), "link")
+	subject := prose.And(hit.nodes)
+	if hit.sides != nil {
+		subject = "the links between " + subject
+	}
 	return harness.Injection{
 		Nodes:         hit.nodes,
-		Detail:        prose.And(hit.nodes) + " " + l.done,
+		Sides:         hit.sides,
+		Detail:        subject + " " + l.done,
 		Prerequisites: onWrites,
 		Heal: func(ctx context.Context) error {
 			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)
@@ -113,5 +133,23 @@ func supportsShaping(name string, targets Targets, cluster harness.Cluster, s ha
 	if err := needSize(name, 2, cluster); err != nil {
 		return err
 	}
+	if targets.isLink() {
+		return Shape(targets).supports(name, cluster)
+	}
 	return targets.supports(name, cluster)
+}
+
+// onLinksOrNodes is [onAmount] for a fault that also takes the two ends of a link, as in slow:api|db:200ms.
+func onLinksOrNodes[A any](fault func(Targets, A) harness.Fault, parse func(string) (A, error)) func(string) (harness.Fault, error) {
+	return func(arg string) (harness.Fault, error) {
+		selector, _, _ := strings.Cut(arg, ":")
+		if !Targets(selector).isLink() {
+			return onAmount(fault, parse)(arg)
+		}
+		if ends := strings.Split(selector, "|"); len(ends) != 2 || !isNodeName(ends[0]) || !isNodeName(ends[1]) {
+			return nil, fmt.Errorf("invalid link %q: expected two nodes or services, such as api|db", selector)
+		}
+		onLink := func(_ Targets, amount A) harness.Fault { return fault(Targets(selector), amount) }
+		return onAmount(onLink, parse)(strings.TrimPrefix(arg, selector))
+	}
 }

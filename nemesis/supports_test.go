@@ -145,3 +145,28 @@ func TestSlowAndResetSayWhatTheyDid(t *testing.T) {
 		t.Error("the heal of a reset took away the delay of another fault")
 	}
 }
+
+func TestSlowCanDelayOneLink(t *testing.T) {
+	c := newCluster(3)
+	fault, err := nemesis.Parse(nemesis.All(), "slow:n1|n3:300ms")
+	if err != nil || fault.Name() != "slow:n1|n3:300ms" {
+		t.Fatalf("got %v, %v", fault, err)
+	}
+	slow := strike(t, fault, c, 1)
+	there, back := c.shapes[harness.Link{From: "n1", To: "n3"}], c.shapes[harness.Link{From: "n3", To: "n1"}]
+	if len(c.shapes) != 2 || there.Delay != 300*time.Millisecond || back != there {
+		t.Errorf("the delays are %v", c.shapes)
+	}
+	if mustHeal(t, slow); len(c.shapes) > 0 {
+		t.Errorf("after the heal, the delays are %v", c.shapes)
+	}
+
+	for _, name := range []string{"slow:n1|", "slow:n1|n2|n3", "slow:n1|n2:fast", "kill:n1|n2"} {
+		if _, err := nemesis.Parse(nemesis.All(), name); err == nil {
+			t.Errorf("%s was accepted", name)
+		}
+	}
+	if nemesis.Slow("n1|n9", 0).Supports(c) == nil {
+		t.Error("a link to an unknown node was accepted")
+	}
+}
