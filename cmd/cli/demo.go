@@ -64,7 +64,13 @@ func (a *app) demo(ctx context.Context, o output, seed uint64) error {
 
 	fmt.Fprintf(a.Stdout, "\n3 of 3  The correct cluster passed, and the planted bug was found. Now raft and\n"+
 		"        lww, a last-write-wins store, get the same partition in simulation.\n\n")
-	return a.demoTradeoff(ctx, o, seed)
+	if err := a.demoTradeoff(ctx, o, seed); err != nil || ctx.Err() != nil {
+		return err
+	}
+
+	fmt.Fprintf(a.Stdout, "\nTo test your own system, start in its directory:\n  with a Compose file  %s\n  without one          %s\n",
+		cmdline.New("run", "compose.yaml").Typed(), cmdline.Command{Subcommand: "init", Server: []string{"./your-server"}}.Typed())
+	return nil
 }
 
 // demoTradeoff compares a store that gives up availability with one that gives up consistency.

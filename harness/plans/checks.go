@@ -96,6 +96,8 @@ func (f planFile) checkText(name string, value *yaml.Node) (string, error) {
 
 	text := strings.TrimSpace(value.Value)
 	switch word := invariant.FirstWord(text); {
+	case value.Style == 0 && invariant.IsQuery(text) && strings.HasPrefix(value.LineComment, "#>"):
+		return "", f.errorf(value, "YAML reads the #> in the check %q as the start of a comment", name).Try(quoteIt)
 	case text == "" || yamlfile.IsNull(value):
 		return "", f.errorf(value, "the check %q has no query or command", name).Try(checkExample)
 	case word == http.MethodGet || word == http.MethodPost:

@@ -73,6 +73,12 @@ func TestAWrongCheckIsRefusedWithItsLine(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", check, err, want)
 		}
 	}
+	for query, want := range map[string]string{"SELECT data #> '{a}' FROM t": "start of a comment", "SELECT 'a: b' FROM t": `write "db: |"`} {
+		_, err := readWithChecks(t, "compose: c.yaml\nchecks:\n  a:\n    db: "+query)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", query, err, want)
+		}
+	}
 	if _, err := readWithChecks(t, "run: ./server\nchecks: {a: {n1: x}}"); err == nil || !strings.Contains(err.Error(), "Compose project") {
 		t.Errorf("without a project: %v", err)
 	}

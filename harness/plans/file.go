@@ -221,10 +221,16 @@ var requestInBraces = regexp.MustCompile(`calls: +\{[^'"\n]*\{`)
 // foldedRequests matches a key whose requests take several lines, without the "|" that keeps YAML from parsing them.
 var foldedRequests = regexp.MustCompile(`(?m)^ *([\w.-]+):\s+[A-Z]+ /.*\n +(?:until +)?[A-Z]+ /`)
 
+// unquotedQuery matches a check whose query has a colon that YAML takes for that of a key.
+var unquotedQuery = regexp.MustCompile(`(?mi)^ +([\w.-]+): +(?:SELECT|WITH)\s.*: `)
+
 // syntaxAdvice says what to do if YAML has taken a part of a command for its own, or returns "".
 func syntaxAdvice(text []byte) string {
 	if call := foldedRequests.FindSubmatch(text); call != nil {
 		return fmt.Sprintf(`write "%s: |" with one request on each line below it`, call[1])
+	}
+	if query := unquotedQuery.FindSubmatch(text); query != nil {
+		return fmt.Sprintf(`write "%s: |" with the query on the lines below it`, query[1])
 	}
 	switch request := unquotedRequest.FindSubmatch(text); {
 	case request != nil:

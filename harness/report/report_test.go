@@ -39,7 +39,7 @@ func TestNoUnescapedHTML(t *testing.T) {
 func TestTheCommentOfAnAliasNamesEveryMember(t *testing.T) {
 	examples := map[string]any{}
 	for _, example := range []any{
-		new(Bug), new(Calls), new(Choice), new(Compared), new(Comparison), new(Cost), new(Input), new(Outcome), new(Reading),
+		new(Bug), new(Calls), new(Change), new(Choice), new(Compared), new(Comparison), new(Cost), new(Input), new(Outcome), new(Reading),
 		new(Run), new(Runs), new(Search), new(TextOptions), new(Trial), new(Wording),
 	} {
 		examples[reflect.TypeOf(example).Elem().Name()] = example

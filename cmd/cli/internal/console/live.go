@@ -69,7 +69,7 @@ func (v *LiveView) Show(p runner.Progress) {
 
 // linesOf returns what a terminal shows. None wraps, or else it could not be erased.
 func linesOf(p runner.Progress, width int) []string {
-	lines := []string{"  " + busyStyle.Styled("▸") + " " + Shorten(p.String(), width)}
+	lines := append(slices.Clone(p.Earlier), "  "+busyStyle.Styled("▸")+" "+Shorten(p.String(), width))
 	if p.Share > 0 {
 		lines = append(lines, "    "+bar(p.Share, min(width-5, 60)))
 	}

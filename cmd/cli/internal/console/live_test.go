@@ -120,7 +120,7 @@ func TestNoLineIsWiderThanTheScreen(t *testing.T) {
 	}
 }
 
-func TestPhasesThatAreOverBecomeLines(t *testing.T) {
+func TestPhasesThatAreOverHaveLinesUntilTheRunEnds(t *testing.T) {
 	v, show := onTerminal(80)
 	shows := func(screen string, texts ...string) {
 		t.Helper()
@@ -142,10 +142,19 @@ func TestPhasesThatAreOverBecomeLines(t *testing.T) {
 	v.interrupted()
 	shows(show(harness.Status{Phase: harness.PhaseCheck, Checked: 5, ToCheck: 10, Limit: time.Minute}),
 		"▸ check        5 of 10 keys · no anomaly yet · at most 1 min left")
-	text = show(harness.Status{Phase: harness.PhaseDone})
-	shows(text, "✓ load         1,234,567 operations", "! interrupted", "✓ check        10 keys")
-	if strings.Contains(text, "▸") || strings.Contains(text, "n1") {
-		t.Errorf("at the end nothing goes on:\n%s", text)
+	shows(show(harness.Status{Phase: harness.PhaseStop, Elapsed: 10 * time.Second, Limit: time.Minute}),
+		"✓ load         1,234,567 operations", "✓ check        10 keys", "at most 50 s left")
+	if text = show(harness.Status{Phase: harness.PhaseDone}); text != "! "+interruptedText+"\n" {
+		t.Errorf("the verdict would follow:\n%s", text)
+	}
+}
+
+func TestALatencyWithoutSamplesIsADash(t *testing.T) {
+	_, show := onTerminal(80)
+	idle := busy(1)
+	idle.Latency = harness.Latency{}
+	if text := show(idle); !strings.Contains(text, "p50 –  p99 –") {
+		t.Errorf("got:\n%s", text)
 	}
 }
 

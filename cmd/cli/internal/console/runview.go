@@ -15,11 +15,12 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
-// runView puts the status of a run into a live view. Each phase gets a line that stays: on a terminal when it is over, and in a log
-// when it begins.
+// runView puts the status of a run into a live view. On a terminal, each phase that is over gets a line until the run ends, so that
+// the verdict stands alone. A log gets a line when a phase begins.
 type runView struct {
 	*LiveView
 	last  harness.Status
+	over  []string  // the lines of the earlier phases
 	rates []float64 // one for each second of the load
 	load  loadTime
 }
@@ -34,9 +35,12 @@ func (c *Console) newRunView(test harness.Test) *runView {
 		cmp.Or(test.Plan, "none"), nodes,
 		harness.Counted(test.Concurrency, "client"), v.load, test.Seed)
 	if v.terminal {
-		title = faintStyle.Styled(Shorten(title, v.width()))
+		for _, line := range strings.Split(Hanging("", title, v.width()-1), "\n") {
+			v.over = append(v.over, faintStyle.Styled(line))
+		}
+	} else {
+		fmt.Fprintln(v, title)
 	}
-	fmt.Fprintln(v, title)
 	if warning := v.load.warning(); warning != "" {
 		fmt.Fprintln(v, warning)
 	}
@@ -47,8 +51,7 @@ func (c *Console) newRunView(test harness.Test) *runView {
 func (v *runView) watch(s harness.Status) {
 	begins, goesOn := s.Phase != v.last.Phase, s.Phase != "" && s.Phase != harness.PhaseDone
 	if begins && v.terminal && v.last.Phase != "" {
-		v.Clear()
-		fmt.Fprintln(v, overLine(v.last, v.width()))
+		v.over = append(v.over, overLine(v.last, v.width()))
 	}
 	if s.Warning != v.last.Warning && s.Warning != "" {
 		fmt.Fprintln(v, Hanging("! ", OneLine(s.Warning), v.width()))
@@ -61,6 +64,8 @@ func (v *runView) watch(s harness.Status) {
 		fmt.Fprintln(v, "  "+v.progress().Done)
 	case goesOn:
 		v.Show(v.progress())
+	case s.Phase == harness.PhaseDone:
+		v.Clear()
 	}
 }
 
@@ -82,6 +87,9 @@ func overLine(s harness.Status, width int) string {
 	return fmt.Sprintf("  %s %-12s %-*s %s", okStyle.Styled("✓"), s.Phase, room, Shorten(text, room), took)
 }
 
+// firstCountdown is when a phase begins to show how long it may still wait. Most end sooner, and their limits are far longer.
+const firstCountdown = 5 * time.Second
+
 func (v *runView) progress() runner.Progress {
 	s := v.last
 	p := runner.Progress{Done: s.PhaseDetail}
@@ -95,7 +103,11 @@ func (v *runView) progress() runner.Progress {
 	case s.Found:
 		p.Found = foundText(true)
 	}
+	if left := s.Limit - s.Elapsed; s.Phase != harness.PhaseLoad && left > 0 && s.Elapsed >= firstCountdown {
+		p.Left = "at most " + runner.TimeLeft(left)
+	}
 	p.Done = strings.TrimSpace(fmt.Sprintf("%-12s %s", s.Phase, p.Done))
+	p.Earlier = v.over
 	if len(s.Nodes) > 0 {
 		p.Details = v.details()
 	}
@@ -119,7 +131,10 @@ func (v *runView) details() []string {
 		on = append(on, Shorten(f.Fault+" "+f.Detail, 60))
 		faults = faultStyle.Styled("fault: " + strings.Join(on, " + "))
 	}
-	latency := fmt.Sprintf("p50 %.1f ms  p99 %.1f ms  ", s.Latency.P50, s.Latency.P99)
+	latency := "p50 –  p99 –  "
+	if s.Latency.P99 > 0 {
+		latency = fmt.Sprintf("p50 %.1f ms  p99 %.1f ms  ", s.Latency.P50, s.Latency.P99)
+	}
 	return []string{calls, strings.Join(nodes, "  "), faults, latency + sparkline(v.rates, v.width()-len(latency)-5)}
 }
 

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -212,7 +213,7 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 		}
 	}
 	f.Detail += "; installed datastores: " + cmp.Or(strings.Join(installed, ", "), "none")
-	return slices.Concat([]Finding{f}, examined("network", found.Network), examined("processes", found.Processes))
+	return slices.Concat([]Finding{f}, examined(harness.NativeRuntime, found.Network, found.Processes))
 }
 
 // examineContainers tries everything that targets in containers need. Local targets need none of it.
@@ -245,8 +246,7 @@ func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 	if err != nil {
 		return []Finding{engine, node}
 	}
-	ways := append(examined("network", found.Network), examined("processes", found.Processes)...)
-	return append([]Finding{engine, node}, ways...)
+	return append([]Finding{engine, node}, examined(harness.ContainerRuntime, found.Network, found.Processes)...)
 }
 
 // leastMemory is the memory in bytes that a cluster of the larger targets needs.
@@ -255,8 +255,12 @@ const leastMemory = 4e9
 // faultOfFeature translates the agent's names for kernel features into the names of the faults that use them.
 var faultOfFeature = map[string]string{"cut": "partition", "delay": "slow", "rate": "throttle"}
 
-// examined returns one finding for everything that works, and one for each thing that does not.
-func examined(what Check, ways map[string]string) []Finding {
+// examined returns one finding for all the faults that work in a runtime, and one for each that does not.
+func examined(runtime Check, network, processes map[string]string) []Finding {
+	ways := map[string]string{}
+	maps.Copy(ways, network)
+	maps.Copy(ways, processes)
+
 	var works []string
 	var not []Finding
 	for feature, why := range ways {
@@ -273,5 +277,5 @@ func examined(what Check, ways map[string]string) []Finding {
 	}
 	slices.Sort(works)
 	slices.SortFunc(not, func(a, b Finding) int { return cmp.Compare(a.What, b.What) })
-	return append([]Finding{{What: what, Detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
+	return append([]Finding{{What: runtime, Detail: "tested and working: " + strings.Join(works, ", ")}}, not...)
 }

@@ -61,7 +61,8 @@ type repetition struct {
 	changed  error           // what may keep the recorded seed from giving the same history
 	isSearch bool            // for a simulated run with the violation of a real one
 	begun    int
-	why      error // why the first run without results had none
+	took     time.Duration // by the latest run
+	why      error         // why the first run without results had none
 	// difference compares the original history with that of its seed now. It is nil unless the run is simulated.
 	difference *investigate.Difference
 }
@@ -185,6 +186,7 @@ func (r *repetition) done(e pool.Result) {
 		}
 	}
 	hit := r.add(e, r.Want)
+	r.took = e.Took
 	r.why = cmp.Or(r.why, e.Err)
 	fmt.Fprintf(r.Stderr, "  run %-3d %s\n", r.tally.Total(), whatHappened(e, hit))
 	r.compareWithOriginal(e, hit)

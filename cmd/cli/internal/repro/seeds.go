@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
@@ -117,6 +118,16 @@ func (r *repetition) adviseSeeds() {
 	}
 
 	namesFile := len(run.Server) == 0
-	run = run.Allowing(namesFile && r.Plan.NeedsTrust()).With("runs", 1000)
+	run = run.Allowing(namesFile && r.Plan.NeedsTrust()).With("runs", affordableRuns(r.took))
 	fmt.Fprintf(r.Stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", run.Typed())
+}
+
+// affordableRuns returns a round number of runs that take at most an hour together, but enough to show a rate.
+func affordableRuns(each time.Duration) (runs int) {
+	for _, runs = range []int{1000, 100, 20} {
+		if time.Duration(runs)*each <= time.Hour {
+			break
+		}
+	}
+	return runs
 }

@@ -50,6 +50,7 @@ type Progress struct {
 	Done, Found, Left string   // each may be ""
 	Share             float64  // of the work that is done; 0 if that is not known
 	Activities        []string // what each run in progress is doing, also without a terminal
+	Earlier           []string // lines above it, for a terminal
 	Details           []string // further lines for a terminal
 }
 

@@ -65,7 +65,7 @@ func (d definition) completes(others []definition) bool {
 // checkName refuses the name of a named call if it is invalid, or looks like a mistyped operation.
 func (d definition) checkName(others []definition) error {
 	if !callName.MatchString(d.name) {
-		return advice.Refuse("invalid call name %q", d.name).Try("use letters, digits and the characters _ - .")
+		return advice.Refuse("invalid call name %q", d.name).Try("begin the name with a letter or a digit, and use only those and the characters _ - .")
 	}
 	if meant := d.meantOperation(others); meant != "" {
 		return advice.Refuse("unknown operation %q in the calls (did you mean %q?)", d.name, meant).Try("rename it to " + meant + orRename)
