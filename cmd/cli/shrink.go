@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -45,7 +46,7 @@ a statistical test accepts or rejects it.
 The search begins with the faults that were injected up to the failure. For an
 application, it reduces only the faults, and tries each candidate three times.
 It is done when one fault is left, unless the run is a simulation of a Go server
-or a built-in target, whose runs are fast.
+or an in-process target, whose runs are fast.
 
 If the run has stalls or other faults at call sites, shrink also removes call
 sites, and lists the sites that remain.
@@ -157,16 +158,17 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if wanted != "" {
 		resume = resume.With("violation", wanted)
 	}
-	return shrinkOutcome{app: a, original: v, before: sizeAsRun(v, info), Result: result, took: time.Since(began), resume: resume}.present(ctx)
+	return shrinkOutcome{app: a, original: v, before: sizeAsRun(v), Result: result, took: time.Since(began), resume: resume}.present(ctx)
 }
 
-// sizeAsRun describes a run with the faults that were injected, and for as long as its load lasted. Its plan may have allowed for more.
-func sizeAsRun(v repro.KnownViolation, info harness.RunInfo) string {
+// sizeAsRun describes a run with the faults that were injected, and if they were paced, until the last one ended. Its plan allows for more.
+func sizeAsRun(v repro.KnownViolation) string {
 	p := v.Plan
 	injected := slices.DeleteFunc(slices.Clone(v.Results.Faults), func(f harness.FaultResult) bool { return f.EndMS == nil && !f.TookEffect })
 	p.Schedule = p.Schedule[:min(len(p.Schedule), len(injected))]
-	if info.LoadEnd > 0 {
-		p.TimeLimit = min(p.TimeLimit, info.LoadEnd)
+	if len(p.Schedule) > 0 && p.Schedule[0].Paced {
+		last := injected[len(injected)-1]
+		p.TimeLimit = time.Duration(*cmp.Or(last.EndMS, &last.StartMS)) * time.Millisecond
 	}
 	return p.Size()
 }

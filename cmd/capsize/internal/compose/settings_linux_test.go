@@ -8,7 +8,8 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
-// Cassandra 4.1.0 does not load the data files of a keyspace named "snapshots" (CASSANDRA-14013).
+// Cassandra 4.1.0 does not load the data files of a keyspace named "snapshots" (CASSANDRA-14013). It then loses their data, or
+// fails an assertion when it is about to overwrite one.
 func TestAPowerLossExcusesNothingOnARingThatSyncs(t *testing.T) {
 	testtier.Nightly(t)
 	const run = "capsize run cassandra-synced.yaml --allow-command --login cassandra:cassandra/snapshots"
@@ -21,7 +22,7 @@ func TestAPowerLossExcusesNothingOnARingThatSyncs(t *testing.T) {
 		if output, err := exec.CommandContext(t.Context(), "../../../../.ci/images", "cassandra@4.1.0").CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, output)
 		}
-		w.expect(run+" --env VERSION=4.1.0", exitcode.Violation, "lost")
+		w.expect(run+" --env VERSION=4.1.0", exitcode.Violation, "lost|AssertionError.*newSSTableDescriptor")
 	})
 }
 

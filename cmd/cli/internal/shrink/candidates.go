@@ -49,11 +49,8 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 	for i := range sites {
 		list = append(list, withoutSites(p, part{i, i + 1}))
 	}
-	if s.stopsAt(p) {
-		return list
-	}
 	for _, smaller := range p.Smaller() {
-		if s.isApplication() && !hasFewerFaults(smaller.Plan, p) {
+		if (s.isApplication() || s.StopsAtOneFault && len(p.Schedule) > 0) && !hasFewerFaults(smaller.Plan, p) {
 			continue
 		}
 		if enough := s.withEnoughClients(smaller.Plan); enough.Clients() > smaller.Clients() {
@@ -67,7 +64,22 @@ func (s *search) candidates(p plans.Plan, all bool) []candidate {
 	return list
 }
 
-// hasFewerFaults is false for a plan without any, for which the run of an application has its baseline and its control.
+// withFaultOfExample returns the original plan with only the first fault that was active during the finding's example, if it has others.
+func (s *search) withFaultOfExample() []plans.Smaller {
+	if len(s.Results.Findings) == 0 || len(s.Results.Findings[0].Faults) == 0 || len(s.Plan.Schedule) < 2 {
+		return nil
+	}
+	kept := s.Results.Findings[0].Faults[0]
+	if kept < 0 || kept >= len(s.Plan.Schedule) {
+		return nil
+	}
+
+	p := withoutFaults(s.Plan, part{kept + 1, len(s.Plan.Schedule)}).Plan
+	p = withoutFaults(p, part{0, kept}).Plan
+	return []plans.Smaller{{Plan: p, How: "only the fault of the example"}}
+}
+
+// hasFewerFaults is false for a plan without any, because a search that stops at one fault does not try that.
 func hasFewerFaults(smaller, p plans.Plan) bool {
 	return len(smaller.Schedule) > 0 && len(smaller.Schedule) < len(p.Schedule) && smaller.TimeLimit == p.TimeLimit
 }

@@ -8,8 +8,8 @@
 // Rejecting a reduction in simulation costs a run for every seed. The search therefore starts with quick passes, which try few seeds,
 // and remove call sites and faults in large parts. Call sites that the seed selected are first replaced with their names.
 //
-// A run of real processes or of a supervised simulation takes seconds or minutes, so such a search ends when one fault is left. The runs of
-// an application take longest, and need their load, so only their faults are reduced, and each candidate gets a few attempts.
+// A run of real processes or of a supervised simulation takes seconds or minutes. After the drastic reductions, such a search only removes
+// faults, and ends when one is left. The runs of an application take longest and need their load, so each candidate gets a few attempts.
 //
 // The outcome of every run is appended to a log in the output directory. A search that was killed resumes by replaying
 // that log.
@@ -62,7 +62,7 @@ type Config struct {
 	MinClients int
 	// NeedsNoFault is set if the violation has been seen in a replay without faults.
 	NeedsNoFault bool
-	// StopsAtOneFault is set if runs take too long to reduce anything else, once a single fault is left.
+	// StopsAtOneFault is set if runs take too long to reduce more than the faults, or to try many seeds.
 	StopsAtOneFault bool
 
 	// Violation identifies the violation in the log, so that searches for different violations can share Dir.
@@ -138,7 +138,7 @@ func Run(ctx context.Context, config Config) (Result, error) {
 // runsLeft estimates how many runs it takes to reject every reduction of a plan. Accepted reductions cost few runs in comparison.
 func (s *search) runsLeft(p plans.Plan) int {
 	perCandidate := sampleSize / 2
-	if p.Runtime == harness.VirtualRuntime {
+	if p.Runtime == harness.VirtualRuntime && !s.StopsAtOneFault {
 		perCandidate = seedsPerPlan
 	}
 	runs := sampleSize
@@ -154,9 +154,6 @@ func (s *search) runsLeft(p plans.Plan) int {
 
 func (s *search) isApplication() bool { return s.Results.Spread != nil }
 
-// stopsAt reports whether nothing but the call sites of a plan is worth reducing.
-func (s *search) stopsAt(p plans.Plan) bool { return s.StopsAtOneFault && len(p.Schedule) == 1 }
-
 // isFatal reports whether err is a real failure, rather than the deadline or an interrupt.
 func isFatal(ctx context.Context, err error) bool {
 	return err != nil && !errors.Is(err, errDeadline) && ctx.Err() == nil
@@ -169,6 +166,11 @@ func (s *search) chooseStart(ctx context.Context) (best plans.Plan, expected flo
 	best = s.Plan
 	original := plans.Smaller{Plan: s.Plan, How: "the original plan"}
 	candidates := append(s.Plan.Boldest(s.Results), original)
+
+	// A smaller load often needs more faults, and a slow search cannot afford to try many of those combinations.
+	if s.StopsAtOneFault && !s.isApplication() {
+		candidates = slices.Insert(candidates, 1, s.withFaultOfExample()...)
+	}
 
 	// This comes before the load is reduced, after which the violation may be too rare without faults to be seen again.
 	if s.NeedsNoFault && len(s.Plan.Schedule) > 0 {
@@ -309,6 +311,9 @@ func (s *search) testSeeds(ctx context.Context, p plans.Plan) (bool, error) {
 	if isFaultless && s.needsFault {
 		seeds = quickPasses[0]
 	}
+	if s.StopsAtOneFault {
+		seeds = min(seeds, quickPasses[0])
+	}
 	batch := seeds
 	if s.isApplication() {
 		seeds = applicationAttempts
@@ -390,7 +395,7 @@ func (s *search) finish(ctx context.Context, smallest plans.Plan, minimal bool) 
 	}
 
 	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs, Sites: s.namedSites(smallest)}
-	result.IsOneFault = minimal && s.stopsAt(smallest)
+	result.IsOneFault = minimal && s.StopsAtOneFault && len(smallest.Schedule) == 1
 	if result.Rate.Runs == 0 && ctx.Err() == nil && (s.lastErr != nil || minimal) {
 		return Result{}, fmt.Errorf("no run could be completed: %w", cmp.Or(s.lastErr, errNoResults))
 	}

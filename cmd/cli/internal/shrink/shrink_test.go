@@ -415,3 +415,16 @@ func TestAnApplicationKeepsItsLoadAndTakesFewRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowSearchTriesTheFaultOfTheExampleWithTheSameLoad(t *testing.T) {
+	system := newFakeSystem(t, 1, func(p plans.Plan) bool { return needsPause(p) && p.Nodes == 5 })
+	config := system.config(t.TempDir())
+	config.Plan.Runtime = harness.VirtualRuntime
+	config.StopsAtOneFault = true
+	config.Results.Findings[0].Faults = []int{2}
+
+	result, err := Run(t.Context(), config)
+	if err != nil || !result.IsOneFault || !needsPause(result.Plan) || result.Runs > quickPasses[0]+1 {
+		t.Errorf("got %+v, %v", result, err)
+	}
+}
