@@ -211,7 +211,7 @@ func (a *app) compare(ctx context.Context, args []string, m compareFlags, o outp
 	for _, arg := range args {
 		p := plans.Plan{Target: arg}
 		if plans.IsFile(arg) {
-			if p, err = a.gate.ReadPlan(arg); err != nil {
+			if p, err = a.comparedPlan(arg, m.Own); err != nil {
 				return err
 			}
 		}
@@ -279,4 +279,18 @@ func writable(page string) error {
 		err = errors.Join(err, os.Remove(page))
 	}
 	return err
+}
+
+// comparedPlan reads and admits a plan. Unless the flags describe a server of their own, their variables are for the Compose projects, as
+// they are for capsize run.
+func (a *app) comparedPlan(path string, flags plans.Plan) (plans.Plan, error) {
+	p, err := plans.Read(path)
+	if err != nil {
+		return p, err
+	}
+	if p.IsCompose() && !flags.IsProgram() && len(flags.Env) > 0 {
+		p.Env = plans.Plan{Env: flags.Env}.Under(p).Env
+		path += " with these flags"
+	}
+	return p, a.gate.AdmitPlan(p, path)
 }

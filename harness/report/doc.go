@@ -15,10 +15,11 @@
 //
 // # Packages
 //
-// This package has only the public names. The code is in five packages below internal, each of which imports only earlier ones:
+// This package has only the public names. The code is in six packages below internal, each of which imports only earlier ones:
 //
 //   - layout: what all reports are written with, such as sanitized text, the terminal's printer and templates
 //   - figure: the timelines, charts and diagrams of a run
+//   - aftermath: how the services of a run differ after a fault
 //   - run: the reports of one run
 //   - compare: comparisons
 //   - series: many runs, and nightly runs

@@ -70,7 +70,7 @@ func notBelow(layer string) []string {
 	return folders
 }
 
-const reportOrder = "the packages of reports import only leftwards in layout < figure < run < compare < series < report"
+const reportOrder = "the packages of reports import only leftwards in layout < figure < aftermath < run < compare < series < report"
 
 // reportAnd returns the folders of package report and of some of its internal packages.
 func reportAnd(internal ...string) []string {

@@ -177,26 +177,34 @@ func (m *comparison) jobs() int { return cmp.Or(m.Jobs, usualJobs()) }
 
 // estimate returns how long the comparison will take. The first runs decide which settings are searched and get a follow-up.
 func (m *comparison) estimate(trials []*trial, setups []*setup) (least, most time.Duration) {
-	lengthOf := func(some []*trial) time.Duration {
-		_, table := m.timetableOf(some)
-		return table.Remaining(time.Now()).Round(time.Second)
-	}
-	var followUps, firstSearches []*trial
-	var search time.Duration
+	var followUps []*trial
 	for _, s := range setups {
 		if !s.hasChosenFaults {
 			followUps = append(followUps, &trial{plan: s.plan, setup: s})
 		}
+	}
+	least = m.lengthOf(trials)
+	return least, least + m.lengthOf(followUps) + m.searchTime(setups)
+}
+
+func (m *comparison) lengthOf(trials []*trial) time.Duration {
+	_, table := m.timetableOf(trials)
+	return table.Remaining(time.Now()).Round(time.Second)
+}
+
+// searchTime returns the budget, or the time of one real run of each Compose project if that is longer. Most projects are simulated at
+// least as fast as they run.
+func (m *comparison) searchTime(setups []*setup) (budget time.Duration) {
+	var projects []*trial
+	for _, s := range setups {
 		if m.maySearch(s) {
-			search = m.Budget
+			budget = m.Budget
 		}
-		// Each search gets one run, whatever its budget. Simulating a project's images takes about as long as running them.
 		if m.maySearch(s) && s.plan.IsCompose() {
-			firstSearches = append(firstSearches, &trial{plan: s.plan, setup: s})
+			projects = append(projects, &trial{plan: s.plan, setup: s})
 		}
 	}
-	least = lengthOf(trials)
-	return least, least + lengthOf(followUps) + max(search, lengthOf(firstSearches))
+	return max(budget, m.lengthOf(projects))
 }
 
 func (m *comparison) announce(trials []*trial, setups []*setup) {

@@ -82,7 +82,7 @@ func (m *comparison) searchSetups(ctx context.Context, setups []*setup) error {
 	}
 
 	if len(searches) > 0 && ctx.Err() == nil {
-		m.runSearches(ctx, searches)
+		m.runSearches(ctx, searches, m.searchLimit(setups))
 		m.pointToKeptRuns(m.Stored)
 	}
 	return m.Stored.Save()
@@ -142,8 +142,21 @@ func (m *comparison) swarmPlan(s *setup) plans.Plan {
 	return p
 }
 
-func (m *comparison) runSearches(ctx context.Context, searches []*swarmSearch) {
-	fmt.Fprintf(m.runner.Display.Log(), "searching %s in simulation for about %s\n", harness.Counted(len(searches), "target"), harness.HowLong(m.Budget))
+// searchLimit returns the time at which even a first run is abandoned, or 0. Nothing tells how long a user's project takes to simulate, and
+// one run of several minutes would decide nothing. A user who has chosen a budget gets that run all the same.
+func (m *comparison) searchLimit(setups []*setup) time.Duration {
+	if m.HasBudget || !slices.ContainsFunc(setups, func(s *setup) bool { return s.plan.IsCompose() }) {
+		return 0
+	}
+	return m.searchTime(setups)
+}
+
+func (m *comparison) runSearches(ctx context.Context, searches []*swarmSearch, limit time.Duration) {
+	length := "about " + harness.HowLong(m.Budget)
+	if limit > 0 {
+		length = "at most " + harness.HowLong(limit)
+	}
+	fmt.Fprintf(m.runner.Display.Log(), "searching %s in simulation for %s\n", harness.Counted(len(searches), "target"), length)
 	jobs := min(cmp.Or(m.Jobs, runtime.GOMAXPROCS(0)), runtime.GOMAXPROCS(0)) // simulations never wait
 	total := m.Budget * time.Duration(jobs)
 
@@ -166,7 +179,16 @@ func (m *comparison) runSearches(ctx context.Context, searches []*swarmSearch) {
 		}
 	}
 	options := runner.BatchOptions{Out: m.Stored.Dir(), Jobs: jobs, Progress: func() runner.Progress { return searchProgress(searches, total, jobs) }}
+	if limit > 0 {
+		options.Cutoff = time.Now().Add(limit)
+	}
 	_ = m.runner.Batch(ctx, options, next, done) // the exit code reports an interrupt
+
+	for _, s := range searches {
+		if s.ended == 0 && limit > 0 && ctx.Err() == nil {
+			s.row.Search.Stopped = "no simulated run ended within " + harness.HowLong(limit) + "; set --budget to wait for one"
+		}
+	}
 }
 
 // nextSearch returns the search that gets the next run, or nil. Every search gets one run, however long that takes. The time then goes to

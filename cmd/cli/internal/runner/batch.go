@@ -26,6 +26,8 @@ type BatchOptions struct {
 	Progress func() Progress
 	// HasEnough is asked after each result. Once it is true, the runs in progress are canceled and discarded. It may be nil.
 	HasEnough func() bool
+	// Cutoff, unless it is zero, is when the runs in progress are canceled and discarded. No run starts after it.
+	Cutoff time.Time
 }
 
 // Batch executes jobs as [pool.Pool.Run] does, and displays their progress.
@@ -36,6 +38,15 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 	replays := newReplays()
 	needed, discard := context.WithCancel(ctx)
 	defer discard()
+	if !o.Cutoff.IsZero() {
+		defer time.AfterFunc(time.Until(o.Cutoff), discard).Stop()
+	}
+	nextNeeded := func() (pool.Job, bool) {
+		if needed.Err() != nil {
+			return pool.Job{}, false
+		}
+		return next()
+	}
 	perform := func(_ context.Context, job pool.Job) pool.Result {
 		ctx := needed
 		job.Checkout = r.project.checkoutOf(job.Plan)
@@ -51,7 +62,7 @@ func (r *Runner) Batch(ctx context.Context, o BatchOptions, next func() (pool.Jo
 		return pool.RunInWorker(ctx, o.Out, job)
 	}
 	p := pool.Pool{Jobs: o.Jobs, Execute: perform, OnWait: display.Waiting, OnInterrupt: display.Interrupted}
-	return p.Run(ctx, next, func(result pool.Result) {
+	return p.Run(ctx, nextNeeded, func(result pool.Result) {
 		if needed.Err() != nil && ctx.Err() == nil {
 			r.Display.Warn(os.RemoveAll(result.Dir))
 			return

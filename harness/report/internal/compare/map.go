@@ -165,8 +165,8 @@ func (m *tradeoffMap) writeMarkdown(to *layout.Markdown) {
 func entriesText(entries []mapEntry) string {
 	var texts []string
 	for _, e := range entries {
-		name := strings.TrimSpace(string(e.Mark) + " " + e.Product + e.Setting)
-		texts = append(texts, name+superscripts(e.Footnotes...)+" ("+e.Outage.Text+")")
+		text := e.Product + e.Setting + superscripts(e.Footnotes...) + " (" + e.Outage.Text + ") " + string(e.Mark)
+		texts = append(texts, strings.TrimSpace(text))
 	}
 	return strings.Join(texts, ", ")
 }

@@ -185,7 +185,7 @@ func TestSettingsWithoutAPromiseShareAFootnote(t *testing.T) {
 	}
 
 	markdown := forms(t, c)["markdown"]
-	for _, want := range []string{"For locks, choose kv.", "✓ kv (954 ms), ○ a¹ (954 ms), ○ b¹ (954 ms)", "¹ Does not promise the linearizable guarantee."} {
+	for _, want := range []string{"For locks, choose kv.", "kv (954 ms) ✓, a¹ (954 ms) ○, b¹ (954 ms) ○", "¹ Does not promise the linearizable guarantee."} {
 		if !strings.Contains(markdown, want) {
 			t.Errorf("%q is missing from: %s", want, markdown)
 		}
