@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
@@ -21,8 +24,12 @@ type helpTopic struct {
 	text    string
 }
 
-// commandsTopic lists commands instead of flags.
-const commandsTopic = "commands"
+// The topics that have no flags.
+const (
+	commandsTopic = "commands"
+	planTopic     = "plan"
+	verdictsTopic = "verdicts"
+)
 
 var helpTopics = []helpTopic{
 	{commandsTopic, "every command", "These are all commands of capsize."},
@@ -67,7 +74,17 @@ seed then also chooses the faults and the other values that you did not set.`},
 processes, the seed determines the operations and the faults, but not the timing. With --runs and --json, the key "totals" counts
 the outcomes and lists each run that was not valid.
 
-Exit codes:
+` + exitCodesHelp},
+	{planTopic, "the keys of a plan", `A plan is a YAML file that describes a test, such as capsize.yaml. Most keys have a flag of the same
+name, with dashes instead of underscores, which overrides the plan. The topic of each group below describes those flags.`},
+	{verdictsTopic, "verdicts and exit codes", `A run is valid if it could have shown a violation, and showed none. It is a violation if it broke
+a promised or required guarantee. An anomaly that breaks neither is named instead, as in DATA LOST. Any other run is unknown, and says what it
+lacked. capsize explain RUN ends with the rules that decided the verdict.
+
+` + exitCodesHelp},
+}
+
+const exitCodesHelp = `Exit codes:
 
   0    valid
   1    a promised or required guarantee was violated
@@ -77,8 +94,7 @@ Exit codes:
   5    correct, but a required availability, recovery time or latency was missed
   6    anomalies were found, but they break no promised guarantee; use --require
        to state which guarantees you need
-  130  interrupted`},
-}
+  130  interrupted`
 
 func topicNames() []string {
 	return slice.Map(helpTopics, func(t helpTopic) string { return string(t.name) })
@@ -101,11 +117,33 @@ func topicList(topics []helpTopic) string {
 
 func (t helpTopic) render(root *cobra.Command) string {
 	text := folded(report.Advice(t.text), helpWidth)
-	if t.name == commandsTopic {
+	switch t.name {
+	case commandsTopic:
 		return text + "\n\n" + allCommands(root)
+	case planTopic:
+		return text + "\n\n" + allKeys()
+	case verdictsTopic:
+		return text
 	}
 	run, _, _ := root.Find([]string{"run"})
 	return text + "\n\nFlags:\n" + flagList(run.LocalFlags(), func(f *pflag.Flag) bool { return planflags.GroupOf(f) == t.name })
+}
+
+// allKeys lists the keys of a plan for one run, by the groups of their flags.
+func allKeys() string {
+	names := map[plankey.Group][]string{}
+	for _, key := range plans.Declarations() {
+		names[key.Group] = append(names[key.Group], key.Name)
+	}
+
+	var lines []string
+	for _, group := range append(slices.Clone(plankey.Groups), "") {
+		if len(names[group]) > 0 {
+			lead := fmt.Sprintf("  %-10s  ", cmp.Or(group, "no flag"))
+			lines = append(lines, console.Hanging(lead, strings.Join(names[group], ", "), helpWidth))
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // allCommands lists every command, and the flags that they all have.

@@ -45,6 +45,9 @@ func nextSteps(in figure.Input) (steps []step) {
 func verdictSteps(in figure.Input) []step {
 	r := in.Results
 	var steps []step
+	if r.Verdict == harness.Invalid && figure.IsApplication(r) && len(r.Findings) > 0 && r.Findings[0].Guarantee == harness.Recovers {
+		return nil // the finding is why so few requests succeeded
+	}
 	if r.Verdict == harness.Invalid {
 		return append(siteSteps(in), failingKindSteps(in)...)
 	}

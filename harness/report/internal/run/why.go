@@ -104,7 +104,11 @@ func whyBasis(e *why.Explanation) string {
 		return "No futures were run, so the diagram does not say which faults and messages are needed."
 	}
 	if e.IsAboutLastingState() {
-		return "This is based on the run, its control and " + harness.Counted(e.Replays, "further replay") + "."
+		sources := []string{"the run", "its control"}
+		if e.Replays > 0 {
+			sources = append(sources, "a replay without the earlier faults")
+		}
+		return "This is based on " + prose.And(sources) + "."
 	}
 	basis := "This is based on " + harness.Counted(e.Replays, "replay") + ". " + why.Legend +
 		" The futures that locate the moment omit all later faults." +
