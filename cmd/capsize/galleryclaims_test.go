@@ -527,7 +527,7 @@ func (p *galleryPage) checkMap() {
 		if harmIn(evidence) != want {
 			p.Errorf("%s links to a run that is not %s", row.Target, want)
 		}
-		if want == "consistent" && strings.Contains(p.footnotesOf(entry), "In an earlier test, it returned") {
+		if want == "consistent" && strings.HasSuffix(textOf(entry), " in an earlier test") {
 			want = "stale"
 		}
 		if got := attribute(entry.Parent.Parent, "class"); got != want {
@@ -551,16 +551,6 @@ func harmIn(runs ...*storedRun) string {
 		}
 	}
 	return harm
-}
-
-func (p *galleryPage) footnotesOf(entry *html.Node) (text string) {
-	for _, marker := range find(entry, "sup", "") {
-		for digits := range strings.SplitSeq(textOf(marker), ",") {
-			number, _ := strconv.Atoi(digits)
-			text += textOf(find(find(p.root, "ol", "footnotes")[0], "li", "")[number-1])
-		}
-	}
-	return text
 }
 
 // checkChoice checks that the headline and the recommendations follow from the table.
