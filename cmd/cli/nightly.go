@@ -81,6 +81,7 @@ do, unless the plan accepts them.`
 
 func (a *app) nightlyCommand() *cobra.Command {
 	var o nightly.Options
+	var require string
 	c := &cobra.Command{
 		Use:   "nightly [PLAN.yaml|TARGET...]",
 		Short: "run a plan with many seeds and report new failures",
@@ -95,11 +96,12 @@ func (a *app) nightlyCommand() *cobra.Command {
 				o.Shard = args[i]
 				args = slices.Delete(args, i, i+1)
 			}
-			return a.nightly(c.Context(), args, o)
+			return a.nightly(c.Context(), args, require, o)
 		},
 	}
 	c.Flags().StringVar(&o.Out, "out", nightdir.Default, "write the reports, the log of runs and the saved runs to `DIR`")
 	c.Flags().DurationVar(&o.Budget, "budget", 4*time.Hour, "time budget; no new runs start after it is used up")
+	c.Flags().StringVar(&require, "require", "", planflags.Help("require"))
 	c.Flags().IntVar(&o.Jobs, "jobs", 0, jobsUsage)
 	c.Flags().IntVar(&o.Runs, "runs", 0, "number of runs per test (default: as many as fit in the time budget)")
 	c.Flags().StringVar(&o.Shard, "shard", "", "run only one shard of the plan, such as 3/8 for the third of eight. "+
@@ -113,9 +115,9 @@ func (a *app) nightlyCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) nightly(ctx context.Context, args []string, o nightly.Options) error {
-	a.Naming = planflags.Naming{} // this command has no flags for plans
-	cases, err := a.readCases(ctx, args)
+func (a *app) nightly(ctx context.Context, args []string, require string, o nightly.Options) error {
+	a.Naming = planflags.Naming{} // advice names the keys of plans, because this command has a flag for only one
+	cases, err := a.readCases(ctx, args, require)
 	if err != nil {
 		return err
 	}
@@ -137,13 +139,17 @@ func isShard(arg string) bool {
 	return strings.Contains(arg, "/") && strings.Trim(arg, "0123456789/") == ""
 }
 
-// readCases returns the tests that the arguments name, unless a plan has commands that the user does not trust.
-func (a *app) readCases(ctx context.Context, args []string) ([]nightly.Test, error) {
+// readCases returns the tests that the arguments name, unless a plan has commands that the user does not trust. require,
+// unless it is "", replaces the requirements of each test that is not about a known bug.
+func (a *app) readCases(ctx context.Context, args []string, require string) ([]nightly.Test, error) {
 	repeated, err := nightly.Read(ctx, a.runner, orOwnPlan(args))
 	if err != nil {
 		return nil, err
 	}
-	for _, plan := range repeated {
+	for i, plan := range repeated {
+		if require != "" && plan.Published == nil && !plan.Added {
+			repeated[i].Require = require
+		}
 		if err := a.gate.AdmitPlan(plan.Plan, nightly.FileOf(plan)); err != nil {
 			return nil, err
 		}

@@ -33,7 +33,7 @@ func TestReleasedNightlyTestsKeepTheirNamesAndShards(t *testing.T) {
 			}
 			for _, path := range paths {
 				path = filepath.ToSlash(path)
-				cases, err := trustingApp().readCases(t.Context(), []string{path})
+				cases, err := trustingApp().readCases(t.Context(), []string{path}, "")
 				if err != nil {
 					t.Fatal(err)
 				}
