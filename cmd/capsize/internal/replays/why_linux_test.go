@@ -251,7 +251,8 @@ func TestWhatCannotBeExplained(t *testing.T) {
 	u := newUser(t)
 	u.expect(u.command("run raft --runtime virtual --nodes 3 --rate 200 --time-limit 2s --nemesis none --seed 1"), cli.ExitValid)
 	u.expect(u.command("why latest"), cli.ExitUsage, "has no violation")
-	u.expect(u.command("why ../../../../results/gallery/redis"), cli.ExitUsage, "was not simulated")
+	u.expect(u.command("debug ../../../../results/gallery/redis"), cli.ExitUsage, "was not simulated")
+	u.expect(u.command("why ../../../../results/gallery/raft"), cli.ExitUsage, "found no anomalies")
 	u.expect(u.command("why testdata/needless-fault.yaml"), cli.ExitUsage, "is a plan")
 
 	run := u.search(localReads)
