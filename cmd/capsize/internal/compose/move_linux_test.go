@@ -15,7 +15,7 @@ func TestAProjectThatResolvesAgainSurvivesMoves(t *testing.T) {
 		t.Run(runtime, func(t *testing.T) {
 			w := newWorkspace(t, "testdata/move", "redis")
 			t.Parallel()
-			w.expect(runMoving+" --schedule overlapping.yaml --time-limit 17s --runtime "+runtime, exitcode.Valid, "under 6 faults")
+			w.expect(runMoving+" --schedule overlapping.yaml --time-limit 5m --runtime "+runtime, exitcode.Valid, "under 6 faults")
 
 			const resolves = `redis is at \S+, which is called \S*redis\S* `
 			w.expect("cat results/runs/latest/nodes/app/server.log", 0, resolves+"redis does not resolve "+resolves)

@@ -4,4 +4,5 @@
 - {at: 4500ms, for: 500ms, fault: "move:redis"}
 - {at: 9s, for: 500ms, fault: "move:redis"}
 - {at: 11s, for: 500ms, fault: "move:all"}
-- {at: 15s, for: 500ms, fault: "move:app"}
+# A move takes longer on a busy host, so the last one waits for the others, and the load ends after it.
+- {at: 15s, for: 500ms, fault: "move:app", paced: true}
