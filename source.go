@@ -27,6 +27,16 @@ import (
 //go:embed targets/program/spawner/*.go
 var nodeSource embed.FS
 
+//go:embed targets/program/examples/application targets/program/examples/compose targets/program/examples/relay
+var examples embed.FS
+
+// Examples has a directory for each project that a guide uses. It is exported only for capsize init, and its files may change in any
+// release.
+func Examples() fs.FS {
+	projects, _ := fs.Sub(examples, "targets/program/examples") // the path is valid
+	return projects
+}
+
 // NodeSource returns the part of this module from which the runtimes build cmd/capsize-node. It is exported only for them, and its
 // files may change in any release.
 func NodeSource() fs.FS { return nodeSource }

@@ -87,6 +87,7 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 		return nil
 	}
 
+	defer r.waiting.begin("the replicas", r.ended.Add(readBy))()
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
 		h, complete, err := r.recordedSoFar(ctx)
 		if !complete {

@@ -157,6 +157,7 @@ func (w *invariantWatch) pause() time.Duration {
 // decided, and at least until a time. It returns false if ctx ends first.
 func (w *invariantWatch) settle(ctx context.Context, awaited []*watchedInvariant, until time.Time) bool {
 	deadline := w.periodSeen.Add(3 * w.repairTime) // for work that keeps making progress
+	defer w.run.waiting.begin("the checks", deadline)()
 	for {
 		began := time.Now()
 		if !w.evaluateAll(ctx) {

@@ -77,6 +77,7 @@ func (l *lateReads) readRound(ctx context.Context, calls Generator) error {
 // awaitWrites reads the keys that lack writes until they have them, or until their results have stopped changing after a deadline.
 func (l *lateReads) awaitWrites(ctx context.Context, settled time.Time) error {
 	r := l.run
+	defer r.waiting.begin("missing writes", settled.Add(backlogTime))()
 	progress := catchUp{run: r, seen: map[finalAnswer]bool{}, changedAt: time.Now()}
 	for pause := firstLatePause; ; pause = min(2*pause, longestLatePause) {
 		h, complete, err := r.recordedSoFar(ctx)

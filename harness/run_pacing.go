@@ -47,6 +47,7 @@ type awaitReaction func(ctx context.Context, injection Injection)
 // clusterPacer is the [pacer] of a datastore.
 type clusterPacer struct {
 	cluster         Cluster
+	waiting         *currentWait
 	events          *occurrences
 	accesses        history.Accesses
 	rest            time.Duration
@@ -63,7 +64,7 @@ type latestResponses struct{ answered, written, failed time.Time }
 func (r *run) newClusterPacer() *clusterPacer {
 	failover := AboutOf(r.test.Target).Failover
 	return &clusterPacer{
-		cluster: r.cluster, events: &r.happened, accesses: r.info.Accesses,
+		cluster: r.cluster, waiting: &r.waiting, events: &r.happened, accesses: r.info.Accesses,
 		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*failover),
 		rest:            pacing.Rest(failover),
 		nodes:           map[string]latestResponses{},
@@ -154,6 +155,7 @@ func pollUntil(ctx context.Context, isDone func() bool) bool {
 func (p *clusterPacer) awaitRest(load context.Context) error {
 	ctx, cancel := context.WithTimeout(load, p.recoveryTimeout)
 	defer cancel()
+	defer p.waiting.begin("the recovery", time.Now().Add(p.recoveryTimeout))()
 
 	if err := awaitReady(ctx, p.cluster); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 // simulatedRecoveryTime is how much longer a simulated cluster may take to recover. Virtual time is cheap, so a simulation can wait long
@@ -55,7 +56,7 @@ func (r *run) settle(ctx context.Context) {
 		r.test.Log.Warn("the cluster did not recover", "error", err)
 		if cause, _, _ := strings.Cut(err.Error(), "\n"); ctx.Err() == nil && cause != r.whyNotReady {
 			r.whyNotReady = cause
-			r.event(Event{Kind: Noticed, Text: "after the faults were healed, the cluster was still not ready: " + cause})
+			r.event(Event{Kind: Noticed, Text: pacing.NotReadyAfterHeal + cause})
 		}
 		return
 	}

@@ -182,6 +182,7 @@ type run struct {
 	serving  []Node    // the nodes to which clients connect
 	ended    time.Time // from when the steps after the load are timed; at first, when the cluster had started
 	meter    meter
+	waiting  currentWait
 	lanes    *lanes
 	regions  *regionShaper // nil without regions
 	watcher  *watcher

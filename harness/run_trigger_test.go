@@ -95,7 +95,7 @@ func TestWhatNeverHappensIsRefused(t *testing.T) {
 	for when, want := range map[string]string{
 		"1s after n9 leads":      `unknown node "n9" in the trigger "1s after n9 leads" (expected one of: n1`,
 		"1s after kill:one ends": `refers to the fault "kill:one", which is not in the schedule`,
-		"1s before n1 leads":     "needs the virtual runtime",
+		"1s before n1 leads":     "needs the simulation runtime",
 	} {
 		test := fakeTest(t)
 		test.Schedule = [][]Strike{{{At: sec, For: sec, Fault: actingFault{name: "f"}, When: trigger(t, when)}}}

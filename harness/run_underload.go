@@ -162,6 +162,7 @@ func (m *loadMonitor) awaitRecovery(ctx context.Context, healed, rest time.Durat
 	test := m.run.info.UnderLoad
 	underLoad := facts.WaitUnderLoad(test)
 	began := m.now()
+	defer m.run.waiting.begin("the recovery", m.load.origin.Add(began+facts.LongestWait(test)))()
 	notReady := m.awaitMembers(ctx, max(healed+test.Timeout, began+pacing.LongOutage))
 	if isUnreadyMember(notReady) {
 		notReady = m.awaitMembers(ctx, m.now()+underLoad-test.Timeout)

@@ -47,6 +47,9 @@ type Status struct {
 	Found       bool // something is proven to be wrong; before PhaseCheck only with Test.Preview or FailFast
 	// Warning is the latest reason to expect that the run will be inconclusive, or "".
 	Warning string
+	Wait    WaitStatus
+	// FaultsOver counts those of the FaultsPlanned that were healed or skipped. Both are 0 before the load.
+	FaultsOver, FaultsPlanned int
 
 	began   time.Time // when the phase began
 	cluster Cluster
@@ -207,13 +210,19 @@ func (w *watcher) askNodes(ctx context.Context) []NodeStatus {
 func (w *watcher) fill(s *Status, nodes []NodeStatus) {
 	s.Elapsed, s.Found = time.Since(s.began), w.run.found.Load()
 	w.run.meter.fill(s)
+	w.run.waiting.fill(s)
 	s.Faults, s.Nodes = nil, nil
 	if !s.watchesLoad() {
 		return
 	}
 	faults := make(map[string][]string) // by node
 	if s.lanes != nil {
-		for _, strike := range s.lanes.snapshot() {
+		strikes := s.lanes.snapshot()
+		s.FaultsOver, s.FaultsPlanned = 0, len(strikes)
+		for _, strike := range strikes {
+			if strike.State != history.Planned && strike.State != history.Injected {
+				s.FaultsOver++
+			}
 			if strike.State == history.Injected {
 				s.Faults = append(s.Faults, strike)
 				for _, n := range strike.Nodes {

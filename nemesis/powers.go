@@ -37,16 +37,16 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.ResponseCutter](): "its responses to clients cannot be dropped; " + worksWhenIsolated,
 	reflect.TypeFor[harness.Shaper]():         "its network cannot delay, drop or reset traffic",
 	reflect.TypeFor[disconnect.Network]():     "its connections cannot be ended during a response; " + worksOnLinuxNodes + ", or " + simulatedServer,
-	reflect.TypeFor[harness.Members]():        "its membership cannot be changed; this fault needs etcd, NATS, or raft in the containers or virtual runtime",
+	reflect.TypeFor[harness.Members]():        "its membership cannot be changed; this fault needs etcd, NATS, or raft in the containers or simulation runtime",
 	reflect.TypeFor[harness.Administrable]():  lacksAdmin,
 	reflect.TypeFor[harness.Upgrader]():       "its nodes have only one version",
 	reflect.TypeFor[harness.Leaders]():        "it does not report a leader",
 }
 
 const (
-	worksWhenIsolated = "this fault needs the containers, native or virtual runtime"
+	worksWhenIsolated = "this fault needs the containers, native or simulation runtime"
 	worksOnLinuxNodes = "this fault needs the containers or native runtime"
-	simulatedServer   = "a simulated server (the virtual runtime with a real datastore or your own server)"
+	simulatedServer   = "a simulated server (the simulation runtime with a real datastore or your own server)"
 )
 
 // unsupported returns the error of Supports for a fault and a reason, or nil if there is no reason.

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // many is for [takes], if there is no upper limit.
@@ -91,6 +92,13 @@ func fromEnvironment(c *cobra.Command) (err error) {
 		return advice.Refuse("%v", unreadable).Try("correct the file, or unset " + envfile.ListVariable)
 	}
 	return err
+}
+
+// typedCommand returns a command with the flags that the user has set.
+func typedCommand(c *cobra.Command, args []string) cmdline.Command {
+	command := cmdline.New(c.Name(), args...)
+	c.Flags().Visit(func(f *pflag.Flag) { command = command.Add(planflags.Typed(f)...) })
+	return command
 }
 
 // flagError explains a flag that cannot be understood.

@@ -50,6 +50,7 @@ same as for capsize run.`,
 	o.bind(c)
 	r.bind(c, a.records.ModelNames())
 	r.bindRequire(c)
+	c.Flags().BoolVar(&o.full, "full", false, fullUsage)
 	c.Flags().BoolVar(&save, "save", false, `overwrite the run's results.json and reports, and make "latest" refer to this run`)
 	c.Flags().StringVar(&o.page, "report", "", "write an HTML report to `FILE`")
 	return c

@@ -31,7 +31,7 @@ removes the run's Docker objects as soon as capsize exits or is killed. Runs
 that use the local runtime leave nothing to clean up.
 
 With --images, clean empties the cache of the images that capsize has unpacked
-for the native and the virtual runtime instead. Images that a running command
+for the native and the simulation runtime instead. Images that a running command
 uses are skipped. The images of Docker are never removed.`,
 		Example: `  capsize clean
   capsize clean --dry-run

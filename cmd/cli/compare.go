@@ -53,7 +53,7 @@ simulation, if it can be simulated. --budget limits that search.
 If every datastore is installed on the host, compare uses the installed servers.
 Otherwise, it runs them all in containers. capsize shortens some timeouts, so
 that they fail over sooner; --defaults restores the vendors' timeouts. With
---runtime virtual, everything is simulated, with the vendors' timeouts and
+--runtime simulation, everything is simulated, with the vendors' timeouts and
 without latency or throughput.
 
 To include your own server, pass its plan file or the command that starts it, as
@@ -90,7 +90,7 @@ func (a *app) compareCommand() *cobra.Command {
   capsize compare etcd redis zookeeper --defaults
   capsize compare etcd zookeeper --nodes 5 --nemesis kill:leader
   capsize compare etcd redis --regions 2+2+1:70ms
-  capsize compare etcd@3.5.2 etcd@latest --runtime virtual
+  capsize compare etcd@3.5.2 etcd@latest --runtime simulation
   capsize compare results/runs/20270104T093000Z-comparison.json valkey`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 && m.Use.Name == "" {
@@ -142,7 +142,7 @@ func (m *compareFlags) bind(flags *pflag.FlagSet) {
 		"`FAULTS` to inject instead of the partition, "+`or "none"; faults that are separated by commas take turns, `+
 			`and faults that are joined by "+" are injected together`)
 	flags.BoolVar(&m.Defaults, "defaults", m.Defaults,
-		"use the vendors' default timeouts, and a partition that is long enough for them; implied by --runtime virtual")
+		"use the vendors' default timeouts, and a partition that is long enough for them; implied by --runtime simulation")
 	flags.IntVar(&m.Runs, "runs", m.Runs, "number of runs per target")
 	flags.DurationVar(&m.Budget, "budget", m.Budget,
 		"time budget for the simulated search; 0 skips it, as does choosing the faults yourself without this flag")
@@ -150,8 +150,8 @@ func (m *compareFlags) bind(flags *pflag.FlagSet) {
 	flags.Float64Var(&p.Rate, "rate", p.Rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration,
 		"duration of each fault; the default is extended for targets that fail over slowly")
-	flags.StringVar(&m.Runtime, "runtime", m.Runtime,
-		`runtime for the datastores and for "go run" servers: containers or native; virtual simulates all targets`)
+	planflags.BindRuntime(flags, &m.Runtime,
+		`runtime for the datastores and for "go run" servers: containers or native; or simulation, for all targets`)
 	planflags.BindServer(flags, &m.Own)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
 }

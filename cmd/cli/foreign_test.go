@@ -175,6 +175,6 @@ func TestAnExportKeepsTheSeekOfAnAssign(t *testing.T) {
 	for _, format := range []string{"edn", "jsonl"} {
 		exported := filepath.Join(t.TempDir(), "history")
 		expectExit(t, ExitValid, "export", file, "--to", format, "-o", exported)
-		expectText(t, ExitViolation, "started at offset 0", exported)
+		expectText(t, ExitViolation, "started at offset 0", exported, "--full")
 	}
 }

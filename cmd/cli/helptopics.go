@@ -68,7 +68,7 @@ describes each fault and the nodes that it can select.`},
 for its server, as in postgres@16 or etcd@3.5.2,snapshot-count=100. Most datastores run natively if they are installed, and
 otherwise in containers.
 
-With --runtime virtual, the network, disks, clock and scheduling are simulated, so a seed repeats its run exactly. With --runs, each
+With --runtime simulation, the network, disks, clock and scheduling are simulated, so a seed repeats its run exactly. With --runs, each
 seed then also chooses the faults and the other values that you did not set.`},
 	{plankey.Run, "many runs, bisecting, the checker, and exit codes", `Each run is stored in its own directory under --out. With real
 processes, the seed determines the operations and the faults, but not the timing. With --runs and --json, the key "totals" counts

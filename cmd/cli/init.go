@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
@@ -27,7 +29,7 @@ have trusted, to find its health checks.`
 
 func (a *app) initCommand() *cobra.Command {
 	var p plans.Plan
-	var service string
+	var service, example string
 	c := &cobra.Command{
 		Use:   "init [COMPOSE.yaml] [-- COMMAND]",
 		Short: "examine your server, and write a plan that tests it",
@@ -35,9 +37,17 @@ func (a *app) initCommand() *cobra.Command {
 		Example: `  capsize init
   capsize init -- go run ./cmd/kv --id {name} --peers {others:{name}:8080}
   capsize init --build make -- ./kv {others:{name}:8080}
-  capsize init compose.yaml --service api`,
+  capsize init compose.yaml --service api
+  capsize init --example application`,
 		RunE: func(c *cobra.Command, args []string) error {
 			project := scaffold.Project{Console: a.Console, Runner: a.runner, Gate: a.gate}
+			if example != "" && len(args) > 0 {
+				return advice.Refuse("--example takes no Compose file or command").Try("remove the arguments, or the flag")
+			}
+			if example != "" {
+				return project.WriteExample(example)
+			}
+
 			file, err := composeFileOf(args, c.ArgsLenAtDash())
 			switch {
 			case err != nil:
@@ -56,6 +66,9 @@ func (a *app) initCommand() *cobra.Command {
 	planflags.BindServer(c.Flags(), &p)
 	c.Flags().StringVar(&service, "service", "",
 		"`NAME` of the Compose service to which clients connect, along with the other members of its cluster (default: found by each run)")
+	c.Flags().StringVar(&example, "example", "",
+		"instead of a plan, write the project of a guide to the new directory `NAME`: "+strings.Join(scaffold.ExampleNames(), ", "))
+	ignoreEnvironment(c.Flags(), "example")
 	return c
 }
 

@@ -21,7 +21,7 @@ var inputs = []struct {
 	exit  int
 	says  string // a pattern of what is printed
 }{
-	{"again-initial.edn", "--initial 0", ExitValid, `rerun(.|\n)*--initial(\s|\\)+0`},
+	{"again-initial.edn", "--initial 0 --full", ExitValid, `rerun(.|\n)*--initial(\s|\\)+0`},
 	{"answer-has-value.edn", "", ExitValid, "VALID"},
 	{"answer-lost.edn", "", ExitValid, "VALID"},
 	{"answers-only-fine.jsonl", "", ExitValid, `satisfies\s+the\s+sequential\s+guarantee`},
@@ -45,8 +45,8 @@ var inputs = []struct {
 	{"field-names.edn", "", ExitViolation, "99"},
 	{"field-names.jsonl", "", ExitUsage, `"?val\b`},
 	{"final-reads.edn", "--require converges", ExitViolation, "VIOLATION"},
-	{"key-does-not-exist.edn", "", ExitViolation, `does\s+not\s+exist`},
-	{"key-does-not-exist.edn", "--no-guess", ExitViolation, `does\s+not\s+exist`},
+	{"key-does-not-exist.edn", "--full", ExitViolation, `does\s+not\s+exist`},
+	{"key-does-not-exist.edn", "--no-guess --full", ExitViolation, `does\s+not\s+exist`},
 	{"keyed-but-one.edn", "", ExitUnknown, `without\s+a\s+key`},
 	{"keyed-but-one.edn", "--independent", ExitValid, `ignored\s+because\s+of\s+a\s+missing\s+key`},
 	{"logs-joined.jsonl", "", ExitValid, "sorted"},
@@ -63,7 +63,7 @@ var inputs = []struct {
 	{"text-for-number.edn", "", ExitValid, "--no-guess"},
 	{"text-for-number.edn", "--format edn --model register --independent", ExitViolation, `never\s+written`},
 	{"text-for-number.edn", "--no-guess", ExitViolation, `never\s+written`},
-	{"log-offsets.edn", "", ExitViolation, `(?s)p1: acknowledged 51 at offset 0.*Not checked: committed offsets`},
+	{"log-offsets.edn", "--full", ExitViolation, `(?s)p1: acknowledged 51 at offset 0.*Not checked: committed offsets`},
 	{"log-offsets.edn", "--require in-order", ExitValid, "OFFSET CONFLICT"},
 	{"unique-ids.edn", "", ExitViolation, `"b-1"`},
 	{"version-and-value.edn", "", ExitValid, "VALID"},

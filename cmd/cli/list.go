@@ -163,7 +163,7 @@ func (a *app) writeFullName() {
 		"Options have the server's own spelling; you can also pass them with --option. VERSION is a tag of the server's image."
 	systems := slices.DeleteFunc(a.catalogue.builtFromSource(), func(name string) bool { return strings.Contains(name, "/") })
 	if len(systems) > 0 {
-		text += fmt.Sprintf(" In all their settings, %s are built from source at any version, and also run with --runtime virtual.", prose.And(systems))
+		text += fmt.Sprintf(" In all their settings, %s are built from source at any version, and also run with --runtime simulation.", prose.And(systems))
 	}
 	text += " Run an admin command with --nemesis admin:one:COMMAND."
 	fmt.Fprintf(a.Stdout, "\n%s\n", strings.Join(console.Wrap(text, console.Width(a.Stdout)), "\n"))

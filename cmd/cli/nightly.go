@@ -48,7 +48,7 @@ with the workload and faults that the target recommends.
 
 If a plan specifies neither a runtime nor faults, nightly uses deterministic
 simulation for in-process targets such as raft. To simulate a datastore or your
-own server, set "runtime: virtual". In a "swarm" test, the faults, cluster size,
+own server, set "runtime: simulation". In a "swarm" test, the faults, cluster size,
 load and tuning parameters vary from seed to seed. The time budget is divided
 equally among the tests. However, a test that keeps finding the same failure
 gets less time, unless it is a swarm. A server that runs under the supervisor

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
@@ -27,11 +28,19 @@ type output struct {
 	json bool
 	full bool   // print everything that is known
 	page string // where the report was written; "" means to the folder of the run, if at all
-	runs string // what many runs showed together, of which one is printed
+
+	// See report.TextOptions for these.
+	runs      string
+	seeds     []uint64
+	rerun     string
+	unplanned string
 }
 
 // outUsage describes the flag --out.
 const outUsage = "store and look up run directories in `DIR`"
+
+// fullUsage describes the flag --full of the commands that print a verdict.
+const fullUsage = "print all details instead of a one-screen summary"
 
 func (o *output) bind(c *cobra.Command) {
 	c.Flags().StringVar(&o.out, "out", store.DefaultOut, outUsage)
@@ -48,6 +57,9 @@ func (o *output) finding(c cmdline.Command) cmdline.Command {
 
 // present prints the results as one JSON object or as text.
 func (a *app) present(res harness.Results, o output) error {
+	if res.Verdict == harness.Unknown || res.Verdict == harness.Error {
+		a.KeepSummary()
+	}
 	if o.json {
 		return a.PrintJSON(res)
 	}
@@ -60,12 +72,19 @@ func (a *app) present(res harness.Results, o output) error {
 			o.page = page
 		}
 	}
-	return report.Text(a.Stdout, in, a.textOptions(o))
+
+	options := a.textOptions(o)
+	if in.Folder != "" {
+		options.RunName = records.ShortName(in.Folder)
+		options.IsTrusted = in.Info.NeedsTrust() && a.records.IsTrusted(in.Folder)
+	}
+	return report.Text(a.Stdout, in, options)
 }
 
 func (a *app) textOptions(o output) report.TextOptions {
 	return report.TextOptions{
-		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Runs: o.runs, Naming: a.Naming,
+		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Naming: a.Naming,
+		Runs: o.runs, Seeds: o.seeds, Rerun: o.rerun, Unplanned: o.unplanned,
 	}
 }
 

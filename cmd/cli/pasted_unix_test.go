@@ -141,6 +141,7 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 	const secret = "hunter2Zq9"
 	s := newTerminal(t, "PW="+secret)
 	printed := s.run(`capsize run `+staleReads+` --runs 6 --fail-fast --seed 1 --env PW --verbose`, cli.ExitViolation)
+	printed += s.run(`capsize show --full`, cli.ExitViolation)
 	printed += s.run(`capsize repro latest-failed --allow-command`, cli.ExitViolation)
 	printed += s.run(`capsize export latest-failed --allow-command --to gotest`, 0)
 	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`

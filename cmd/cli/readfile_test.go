@@ -162,7 +162,7 @@ func TestPrintedCommandsGiveTheSameVerdict(t *testing.T) {
 		{[]string{"0 write 1", `1 read "1"`}, []string{"--format", "edn", "--model", "register"}, ExitViolation},
 	} {
 		file := jepsenFile(t, dir, c.operations...)
-		printed := expectExit(t, c.exit, append([]string{"check", file}, c.flags...)...)
+		printed := expectExit(t, c.exit, append([]string{"check", file, "--full"}, c.flags...)...)
 		found := printedCommand.FindAllStringSubmatch(printed, -1)
 		if len(found) == 0 {
 			t.Fatalf("no command in:\n%s", printed)

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -24,7 +25,7 @@ separately. If you pass a PLAN instead of a RUN, repro takes the first violation
 that it finds and reports how often that violation recurs. ZIP is an archive of
 a run, created with "capsize export RUN --to zip".
 
-With --runtime virtual, repro searches in simulation for the violation of a run
+With --runtime simulation, repro searches in simulation for the violation of a run
 in containers or native nodes. It begins with that run's faults, and stops at
 the first simulated run that has the violation. "capsize why", "shrink" and
 "debug" then work on that run.
@@ -67,7 +68,7 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 		Example: `  capsize repro latest-failed
   capsize repro latest-failed --runs 50 --jobs 2
   capsize repro bug.zip --until-fail
-  capsize repro latest-failed --runtime virtual
+  capsize repro latest-failed --runtime simulation
   capsize repro latest-failed --option log-level=debug
   capsize repro latest-failed --allow-command --env LOG=debug -- --verbose
   capsize repro latest-failed --futures`,
@@ -81,7 +82,7 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 			}
 			if r.Runtime != "" && (r.Futures || r.Bisect) {
 				return advice.Refuse("--runtime cannot be combined with --futures or --bisect").
-					Try("find a simulated run with --runtime virtual first, and then use that run")
+					Try("find a simulated run with --runtime simulation first, and then use that run")
 			}
 			if r.Runs < 1 || r.Jobs < 0 {
 				return advice.Refuse("--runs must be at least 1, and --jobs cannot be negative")
@@ -106,7 +107,7 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 	c.Flags().BoolVar(&r.UntilFail, "until-fail", false, "repeat until the violation recurs (use --runs to set a limit)")
 	c.Flags().BoolVar(&r.Bisect, "bisect", false, "use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
 	c.Flags().BoolVar(&r.Futures, "futures", false, "test a fix by running futures of a simulated run from its decisive moment")
-	c.Flags().StringVar(&r.Runtime, "runtime", "", "repeat the run in another runtime; virtual searches for its violation in simulation")
+	planflags.BindRuntime(c.Flags(), &r.Runtime, "repeat the run in another runtime; with simulation, search there for its violation")
 	bindServerSettings(c.Flags(), &r.Settings)
 	ignoreEnvironment(c.Flags(), "env", "option", "futures", "runtime")
 	return c

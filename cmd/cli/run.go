@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -14,9 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
 )
 
 const runHelp = `run starts a cluster, runs a workload while it injects faults, and checks the
@@ -38,7 +35,7 @@ func (a *app) runCommand() *cobra.Command {
 		Example: `  capsize run
   capsize run compose.yaml
   capsize run raft --workload append --nemesis partition:leader,kill --seed 7
-  capsize run etcd@3.5.2 --runtime virtual --runs 100 --fail-fast
+  capsize run etcd@3.5.2 --runtime simulation --runs 100 --fail-fast
   capsize run --speaks http -- go run ./cmd/kv {others:{name}:8080}`,
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			if bisect != "" {
@@ -62,10 +59,16 @@ func (a *app) runCommand() *cobra.Command {
 			if bisect != "" && o.json {
 				return advice.Refuse("--bisect and --json cannot be combined").Try("remove --json; the exit code is the result")
 			}
+			a.ErasesSummary = true
 			if p, err = a.runner.Prepare(ctx, p); err != nil {
 				return err
 			}
-			a.proposePlan(p)
+			if slices.Contains(p.Inspected, "calls") && a.runner.StarterPlan(p) != nil {
+				o.unplanned = p.Compose[0]
+			}
+			if p.File != "" && runs == 1 && c.ArgsLenAtDash() < 0 {
+				o.rerun = typedCommand(c, args).Without("seed").Without("runs").String()
+			}
 			ctx = withBudget(ctx, budget)
 			if bisect != "" {
 				if p, err = a.runner.SizeFaultsOfBatch(ctx, p); err != nil {
@@ -91,24 +94,6 @@ func (a *app) runCommand() *cobra.Command {
 	planflags.MoveToTopic(c.Flags(), plankey.Run, "out", "jobs", "check-timeout", "check-memory", "bisect", "engine", "every-key")
 	a.completePlanFlags(c)
 	return c
-}
-
-// proposePlan prints a plan to start from, if capsize had to find the requests of an application itself.
-func (a *app) proposePlan(p plans.Plan) {
-	if !slices.Contains(p.Inspected, "calls") {
-		return
-	}
-	starter := a.runner.StarterPlan(p)
-	if starter == nil {
-		return
-	}
-
-	text := starterplan.Entry("compose", p.Compose) + starterplan.Entry("omit", p.Omit)
-	if !slices.Contains(p.Inspected, "connect") {
-		text += starterplan.Entry("connect", p.Connect)
-	}
-	fmt.Fprintf(a.Stderr, "\nThese requests check no data. To test more, start from this %s:\n", plans.DefaultFile)
-	fmt.Fprintln(a.Stderr, report.Printable(starterplan.Indented(text+starter.Text())))
 }
 
 func (a *app) run(ctx context.Context, given plans.Plan, o output, runs, jobs int) error {

@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
@@ -118,11 +116,8 @@ func (a *app) presentWorst(ctx context.Context, all *report.Runs, sums *totals, 
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
 		o.runs = all.String() + "\n" + a.introduceSimulated(ctx, worst, series.WithSeed(worst.Seed))
 	}
-	if err := a.present(worst.Results, o); err != nil {
-		return err
-	}
-	_, err := io.WriteString(a.Stdout, sums.seedLine(worst.Exit, console.Width(a.Stdout)))
-	return err
+	o.seeds = sums.seedsWith(worst.Exit)
+	return a.present(worst.Results, o)
 }
 
 // introduceSimulated returns the line before the first violation of a search, which says whether its seed repeats it.

@@ -2,10 +2,7 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
@@ -73,22 +70,12 @@ func (t *totals) add(e pool.Result) {
 	t.NotValid = slices.Insert(t.NotValid, at, outcome)
 }
 
-// seedLine returns one line with the seeds of the runs that had an exit code, or "" if the report's own seed is the only one.
-func (t *totals) seedLine(exit, width int) string {
-	var seeds []string
+// seedsWith returns the seeds of the runs that had an exit code.
+func (t *totals) seedsWith(exit int) (seeds []uint64) {
 	for _, run := range t.NotValid {
 		if run.Exit == exit {
-			seeds = append(seeds, strconv.FormatUint(run.Seed, 10))
+			seeds = append(seeds, run.Seed)
 		}
 	}
-	if len(seeds) < 2 {
-		return ""
-	}
-
-	const label = "  seeds       "
-	line := label + strings.Join(seeds, " ")
-	for shown := min(len(seeds)-1, width); len(line) > width && shown > 0; shown-- {
-		line = fmt.Sprintf("%s%s and %d more (see --json)", label, strings.Join(seeds[:shown], " "), len(seeds)-shown)
-	}
-	return line + "\n"
+	return seeds
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,20 +36,7 @@ func TestTotalsAreAddedToTheResults(t *testing.T) {
 	if string(got) != want || err != nil {
 		t.Errorf("got %s, %v\nwant %s", got, err, want)
 	}
-	if got := sums.seedLine(ExitViolation, 80); got != "  seeds       2 4\n" {
-		t.Errorf("the seeds of the violations are %q", got)
-	}
-	if got := sums.seedLine(ExitUnknown, 80); got != "" {
-		t.Errorf("a single seed is listed: %q", got)
-	}
-}
-
-func TestManySeedsTakeOneLine(t *testing.T) {
-	sums := newTotals(1000)
-	for seed := range uint64(1000) {
-		sums.add(resultWith(seed, ExitViolation))
-	}
-	if got, want := sums.seedLine(ExitViolation, 50), "  seeds       0 1 2 3 4 and 995 more (see --json)\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	if got := sums.seedsWith(ExitViolation); !slices.Equal(got, []uint64{2, 4}) {
+		t.Errorf("the seeds of the violations are %v", got)
 	}
 }

@@ -30,7 +30,7 @@ func (a *app) showCommand() *cobra.Command {
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)
-	c.Flags().BoolVar(&o.full, "full", false, "print all details instead of a one-screen summary")
+	c.Flags().BoolVar(&o.full, "full", false, fullUsage)
 	return c
 }
 

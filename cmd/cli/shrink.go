@@ -154,7 +154,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if err != nil {
 		return err
 	}
-	resume := cmdline.New("shrink", v.Name).Allowing(a.gate.AllowAll).With("out", dir)
+	resume := a.records.Replay("shrink", v.Name, v.Plan).With("out", dir)
 	if wanted != "" {
 		resume = resume.With("violation", wanted)
 	}
@@ -288,7 +288,7 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	}
 	fmt.Fprintf(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
 	fmt.Fprintf(w, "  do      %s\n", cmdline.New("explain", o.RunDir).Typed())
-	fmt.Fprintf(w, "          %s\n", cmdline.New("export", o.RunDir).Allowing(o.Plan.NeedsTrust()).With("to", "gotest").Typed())
+	fmt.Fprintf(w, "          %s\n", o.app.records.Replay("export", o.RunDir, o.Plan).With("to", "gotest").Typed())
 }
 
 // printFaults lists the faults of a plan that has few.

@@ -46,14 +46,18 @@ func (a *app) trustPlan(path string) error {
 	var tests [][]string
 	var shown []string
 	for _, r := range repeated {
+		commands := r.Commands()
+		listing := trust.Indented(commands)
 		if r.IsCompose() {
-			if _, err := r.LoadCompose(); err != nil {
+			loaded, err := r.LoadCompose()
+			if err != nil {
 				return err
 			}
+			listing = trust.Indented(loaded.Detailed(commands))
 		}
-		if commands := r.Commands(); len(commands) > 0 && !slices.Contains(shown, trust.Indented(commands)) {
+		if len(commands) > 0 && !slices.Contains(shown, listing) {
 			tests = append(tests, commands)
-			shown = append(shown, trust.Indented(commands))
+			shown = append(shown, listing)
 		}
 	}
 	if len(tests) == 0 {

@@ -144,7 +144,11 @@ func (a *app) findInSimulation(ctx context.Context, ref string, o output, reques
 	screen.beginning(finding, cmp.Or(finding.At, time.Duration(v.Results.DurationMS)*time.Millisecond), v.Results)
 
 	options := repro.Options{Out: o.out, Jobs: request.Jobs, Violation: request.Violation}
-	found, err := a.repeater.FindInSimulation(ctx, ref, options, time.Now().Add(request.Why.Budget))
+	w := a.Stdout
+	if o.json {
+		w = a.Stderr
+	}
+	found, err := a.repeater.FindInSimulation(ctx, w, ref, options, time.Now().Add(request.Why.Budget))
 	switch {
 	case ctx.Err() != nil:
 		a.exit = ExitInterrupted

@@ -81,7 +81,7 @@ func TestRunOfBrokenTargetFails(t *testing.T) {
 	if results.Verdict != harness.Invalid {
 		t.Fatalf("%s: %s", results.Verdict, results.Reason)
 	}
-	if !inOrder(said, "✗ VIOLATION  ", results.Findings[0].Summary, "report", results.Dir, "report.html", "rerun ", "go test ",
+	if !inOrder(said, "✗ VIOLATION  ", results.Findings[0].Summary, "report", results.Dir, "report.html", "next ", "go test ",
 		fmt.Sprintf("-capsize.seed=%d", results.Seed)) {
 		t.Errorf("the message is:\n%s", said)
 	}

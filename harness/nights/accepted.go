@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/series/faultset"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Accepted has the failures that a plan accepts, each with a note or a link. A key is an [Identity], which may follow the name of a target
@@ -44,7 +45,7 @@ func (a Accepted) entryFor(r *Run, o Observation) (e entry, isAccepted bool) {
 		return entry{}, false
 	}
 	return slices.MinFunc(all, func(a, b entry) int {
-		return cmp.Or(trueFirst(len(a.faults) > 0, len(b.faults) > 0), len(b.key)-len(a.key), cmp.Compare(a.key, b.key))
+		return cmp.Or(order.TrueFirst(len(a.faults) > 0, len(b.faults) > 0), len(b.key)-len(a.key), cmp.Compare(a.key, b.key))
 	}), true
 }
 

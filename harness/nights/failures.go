@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Failure is one outcome of a target in one night: a violation, an allowed anomaly, or a cause of unknown verdicts.
@@ -35,6 +36,8 @@ type Failure struct {
 	Runs int    `json:"runs"` // that had it
 	Of   int    `json:"of"`   // with a verdict, of the cells that ever had it; for a Cause, also the inconclusive ones
 	What string `json:"what"` // went wrong in the example
+	// Clue hints at the cause of the example. It may be "".
+	Clue string `json:"clue,omitempty"`
 	Seed uint64 `json:"seed"` // of the example
 	// Recurred counts the runs that had it with a seed of an earlier night. Runs and Of leave those out.
 	Recurred int `json:"recurred,omitempty"`
@@ -121,8 +124,8 @@ func (n *Night) compare(history []Run, before int) {
 
 func worstFirst(a, b Failure) int {
 	return cmp.Or(
-		trueFirst(a.IsNews(), b.IsNews()), trueFirst(a.LosesData(), b.LosesData()), trueFirst(a.With == "", b.With == ""),
-		trueFirst(a.Regression, b.Regression), b.Runs*max(a.Of, 1)-a.Runs*max(b.Of, 1),
+		order.TrueFirst(a.IsNews(), b.IsNews()), order.TrueFirst(a.LosesData(), b.LosesData()), order.TrueFirst(a.With == "", b.With == ""),
+		order.TrueFirst(a.Regression, b.Regression), b.Runs*max(a.Of, 1)-a.Runs*max(b.Of, 1),
 		strings.Compare(a.Target, b.Target), cmp.Compare(a.Identity, b.Identity),
 	)
 }
@@ -178,7 +181,7 @@ func (c *comparison) describe(o Observation, example *Run, fresh []*Run) Failure
 	f := Failure{
 		Fingerprint: Fingerprint{Target: example.Target, Guarantee: o.Guarantee, Anomaly: o.Anomaly, Faults: example.Faults},
 		Identity:    o.Identity, Cause: o.Cause, With: companionOf(fresh, o.Identity), Symptoms: symptomsOf(fresh, o.Identity),
-		What: cmp.Or(o.What, example.What), Seed: example.Seed, Version: example.Version, Command: example.Command,
+		What: cmp.Or(o.What, example.What), Clue: example.Clue, Seed: example.Seed, Version: example.Version, Command: example.Command,
 	}
 	if example.Failed() || example.Night == c.state.Name { // the directories of the other runs last only for their night
 		f.Folder = example.Folder
@@ -196,7 +199,7 @@ func (c *comparison) describe(o Observation, example *Run, fresh []*Run) Failure
 func exampleOf(runs []*Run, id Identity) *Run {
 	isWorst := func(r *Run) bool { return r.outcomes()[0].Identity == id }
 	return slices.MinFunc(runs, func(a, b *Run) int {
-		return cmp.Or(trueFirst(a.Folder != "", b.Folder != ""), trueFirst(isWorst(a), isWorst(b)))
+		return cmp.Or(order.TrueFirst(a.Folder != "", b.Folder != ""), order.TrueFirst(isWorst(a), isWorst(b)))
 	})
 }
 

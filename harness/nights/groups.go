@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Group is runs with one outcome that probably have one cause. They show the same known bug, have logged the same warning or, where the
@@ -72,7 +73,7 @@ func (r *Run) hasPassed() bool { return !r.NoVerdict() && !r.Failed() }
 func groupOf(d division, passed []*Run) Group {
 	first := slices.MinFunc(d.runs, func(a, b *Run) int { return cmp.Compare(a.After, b.After) })
 	example := slices.MinFunc(d.runs, func(a, b *Run) int {
-		return cmp.Or(trueFirst(a.Folder != "", b.Folder != ""), len(a.Injected.List())-len(b.Injected.List()))
+		return cmp.Or(order.TrueFirst(a.Folder != "", b.Folder != ""), len(a.Injected.List())-len(b.Injected.List()))
 	})
 	g := Group{
 		Target: first.Target, Runs: len(d.runs), After: first.After, Seed: example.Seed, Folder: example.Folder, Command: example.Command,
@@ -122,16 +123,6 @@ func exclusiveWarning(group, all []*Run) string {
 
 // LosesData reports whether acknowledged writes were lost.
 func (f Fingerprint) LosesData() bool { return f.Guarantee == harness.Durable }
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}
 
 // How many directories of failed runs are kept, of all nights.
 const (

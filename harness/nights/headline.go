@@ -38,7 +38,7 @@ func (n *Night) conclude(summary runcount.Summary, tonight []Run, isFirst bool) 
 // losingTargets returns the targets that have lost writes without failing the night.
 func (n *Night) losingTargets() (targets []string) {
 	for _, f := range n.Allowed {
-		if f.Guarantee == harness.Durable {
+		if f.LosesData() {
 			targets = appendNew(targets, f.Target)
 		}
 	}

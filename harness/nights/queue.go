@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Cell is what is repeated with one seed after the other. People know it as a test.
@@ -237,8 +238,8 @@ func (q *Queue) RunsLeft() (left int) {
 
 func compare(a, b *queued) int {
 	return cmp.Or(
-		trueFirst(len(a.repeats) > 0, len(b.repeats) > 0),
-		trueFirst(a.Bug != "", b.Bug != ""),
+		order.TrueFirst(len(a.repeats) > 0, len(b.repeats) > 0),
+		order.TrueFirst(a.Bug != "", b.Bug != ""),
 		cmp.Compare(a.time(), b.time()), len(a.tries)-len(b.tries), cmp.Compare(a.night, b.night), b.found-a.found,
 	)
 }

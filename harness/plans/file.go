@@ -24,6 +24,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -295,6 +296,7 @@ func (f planFile) single(p *Plan, key plankey.Key, name, value *yaml.Node) error
 		p.Given = map[string]bool{}
 	}
 	p.Given[key.Name] = true
+	p.Runtime = runtimename.Stored(p.Runtime)
 
 	if _, err := harness.ParseRegions(p.Regions); err != nil && key.Name == "regions" {
 		return f.errorf(value, "%v", err).Try("regions: " + exampleRegions)

@@ -182,7 +182,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 	}, {
 		Name: "runtime", Traits: key.Server | key.Common, Group: key.Cluster,
 		Page: "design.md#runtimes",
-		Help: "where nodes run: local, native (Linux namespaces), containers, or virtual (deterministic simulation)",
+		Help: "where nodes run: containers, native (Linux namespaces), local (plain processes), or simulation (alias: virtual)",
 	}, {
 		Name: "options", Traits: key.Server, Separator: "=", Group: key.Cluster, Flag: "option", Page: "datastores.md#versions-and-options",
 		Help: "set an option of a built-in server, as `NAME=VALUE` in the server's own spelling, such as snapshot-count=100 (repeatable). " +
@@ -298,7 +298,7 @@ var declarations = key.Declare[Plan]([]key.Key{
 		Name: "env", Traits: key.Server | key.Role | key.Executes | key.NamesNodes, Separator: "=", Group: key.OwnServer,
 		Help: "set an environment variable on the nodes, as `NAME=VALUE` (repeatable). " +
 			"If you give only NAME, the value is taken from your environment and is not saved with the run. " +
-			"Nodes in the native and virtual runtimes do not inherit your environment variables. " +
+			"Nodes in the native and simulation runtimes do not inherit your environment variables. " +
 			"A variable that a Compose file uses is set for that file instead",
 	}, {
 		Name: "roles", Traits: key.Program, Page: "roles.md",

@@ -9,6 +9,8 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -26,17 +28,29 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 	if len(harness.AboutOf(target).Runtimes) == 0 {
 		possible = append(possible, harness.VirtualRuntime) // what it starts is in this process, unless it says otherwise
 	}
-	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, harness.VirtualRuntime}
-	switch {
-	case slices.Contains(possible, runtime):
+	if slices.Contains(possible, runtime) {
 		return nil
+	}
+
+	runtime = runtimename.Shown(runtime)
+	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, runtimename.Simulation}
+	switch {
 	case !slices.Contains(all, runtime):
 		return advice.Refuse("unknown runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
-			Tryf("%s", c.set("runtime", possible...))
+			Tryf("%s", c.setRuntime(possible))
 	case len(harness.AboutOf(target).Upgrades) > 0:
-		return advice.Refuse("the %s runtime cannot run both versions of %s", runtime, target.Name()).Tryf("%s", c.set("runtime", possible...))
+		return advice.Refuse("the %s runtime cannot run both versions of %s", runtime, target.Name()).Tryf("%s", c.setRuntime(possible))
 	}
-	return advice.Refuse("%s does not support the %s runtime", target.Name(), runtime).Tryf("%s", c.set("runtime", possible...))
+	return advice.Refuse("%s does not support the %s runtime", target.Name(), runtime).Tryf("%s", c.setRuntime(possible))
+}
+
+// setRuntime advises choosing one of some runtimes.
+func (c Parts) setRuntime(runtimes []string) remedy.Text {
+	var names []string
+	for _, runtime := range runtimes {
+		names = append(names, runtimename.Shown(runtime))
+	}
+	return c.set("runtime", names...)
 }
 
 // supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
@@ -64,14 +78,14 @@ func (c Parts) supportsFaults(test harness.Test) error {
 		if err == nil || s.Optional {
 			continue
 		}
-		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtime, err)
+		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtimename.Shown(runtime), err)
 		supporting := slices.DeleteFunc(slices.Clone(runtimes), func(other string) bool {
 			return nemesis.CheckPrototype(s.Fault, prototype(other)) != nil
 		})
 		if len(supporting) == 0 {
 			return refusal.Tryf("choose another fault: %s", cmdline.New("list", "faults"))
 		}
-		return refusal.Tryf("%s", c.set("runtime", supporting...))
+		return refusal.Tryf("%s", c.setRuntime(supporting))
 	}
 	return nil
 }
@@ -132,7 +146,7 @@ func (c Parts) OneWay(all []*Plan) error {
 	}
 	for _, p := range native {
 		if target, _ := c.TargetOf(*p); !slices.Contains(Runtimes(target), harness.ContainerRuntime) {
-			return advice.Refuse("%s runs in Linux namespaces but %s runs in containers, so their disk and network speeds are not comparable",
+			return advice.Refuse("%s runs natively but %s runs in containers, so their disk and network speeds are not comparable",
 				cmp.Or(p.Target, p.Run.Name()), contained[0].Target).
 				Tryf("install the %s server on the host, or set %s for it to compare them anyway",
 					contained[0].Target, c.set("runtime", harness.ContainerRuntime))

@@ -112,7 +112,7 @@ type RunInfo struct {
 	// where the two first differed.
 	Repeated   bool   `json:"repeated,omitempty"`
 	Divergence string `json:"divergence,omitempty"`
-	// CanSimulate is set in a run of containers or native nodes if its target also supports the virtual runtime.
+	// CanSimulate is set in a run of containers or native nodes if its target also supports the simulation runtime.
 	CanSimulate bool `json:"can_simulate,omitempty"`
 	// TuningDocs describes each parameter in Tuning, so that a report can explain it without the target.
 	TuningDocs map[string]string `json:"tuning_docs,omitempty"`
@@ -201,7 +201,8 @@ func (all Omissions) String() string {
 
 // RealRuntime returns the runtime in which the server of a simulated run can be tested without the simulator.
 func (info RunInfo) RealRuntime() string {
-	if info.Command == "" && info.Servers().AreSupervised() { // some built-in datastores cannot run natively
+	isCompose := strings.HasPrefix(info.Command, "compose: ")
+	if isCompose || info.Command == "" && info.Servers().AreSupervised() { // some built-in datastores cannot run natively
 		return ContainerRuntime
 	}
 	return NativeRuntime

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/host/pin"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // Servers holds the executables that a harness.Builder has built, by the name of the role that runs each. The server of a target without
@@ -31,7 +32,7 @@ func (s Servers) WithUpgrade(next Servers) Servers {
 	return both
 }
 
-// Executable is a server that a harness.Builder has built, or for the virtual runtime has found.
+// Executable is a server that a harness.Builder has built, or for the simulation runtime has found.
 type Executable struct {
 	Path      string
 	SHA256    string // of the file, in hexadecimal
@@ -42,7 +43,7 @@ type Executable struct {
 	Image string `json:",omitempty"`
 	// Note tells the user why the server was not built in the usual way.
 	Note string `json:",omitempty"`
-	// Supervision is set if the virtual runtime runs the program unchanged, under a supervisor. Otherwise the simulator is compiled into it.
+	// Supervision is set if the simulation runtime runs the program unchanged, under a supervisor. Otherwise the simulator is compiled into it.
 	Supervision *Supervision `json:",omitempty"`
 }
 
@@ -72,7 +73,7 @@ const (
 	LocalRuntime     = "local"
 	ContainerRuntime = "containers"
 	NativeRuntime    = "native"
-	VirtualRuntime   = "virtual"
+	VirtualRuntime   = runtimename.StoredSimulation
 )
 
 // The keys of [RunInfo].Versions that describe an [Executable].

@@ -13,6 +13,7 @@ import (
 //	Require     string  // the requirements
 //	For         string  // the use, such as locks
 //	MaxOutageMS float64 // how soon the majority side must serve writes again; 0 means before the partition heals
+//	Additions   []string // the commands that have extended it
 //	File        string  // from which capsize compare reopens the comparison
 //	Page        string  // where the page will be, for its links
 //

@@ -23,14 +23,19 @@ type Input = figure.Input
 
 // TextOptions holds the options of [Text], [Explain] and the other reports for the terminal. Its fields are:
 //
-//	Width   int     // columns; 0 means 80, and the minimum is 60
-//	Color   bool    // whether to use ANSI escape sequences
-//	Full    bool    // everything that is known, instead of one screen
-//	Program string  // how the user runs capsize; "" means the result of Program
-//	Page    string  // where the report for browsers is, if there is one
-//	Runs    string  // for one of many runs: what they showed together, and in a second line how this one was chosen
-//	Wording Wording // if it is not nil, it rewrites the advice, which otherwise names flags
-//	Naming          // how capsize's command line names the settings in advice; its type is not part of the API
+//	Width     int      // columns; 0 means 80, and the minimum is 60
+//	Color     bool     // whether to use ANSI escape sequences
+//	Full      bool     // everything that is known, instead of one screen
+//	Program   string   // how the user runs capsize; "" means the result of Program
+//	Page      string   // where the report for browsers is, if there is one
+//	Runs      string   // for one of many runs: what they showed together, and in a second line how this one was chosen
+//	Seeds     []uint64 // for one of many runs: the seeds of all that had its outcome
+//	RunName   string   // how commands name the run; "" means by its directory
+//	Rerun     string   // runs the plan file again, without a seed; "" means the complete command of the results
+//	IsTrusted bool     // the user trusts the run's plan, so commands need no --allow-command
+//	Unplanned string   // the Compose file of an application whose requests capsize had to choose, or ""
+//	Wording   Wording  // if it is not nil, it rewrites the advice, which otherwise names flags
+//	Naming             // how capsize's command line names the settings in advice; its type is not part of the API
 type TextOptions = layout.TextOptions
 
 // Wording adapts advice to the user, who may for example have to change a plan instead of a flag. It is an interface with one method:
@@ -61,7 +66,7 @@ func Write(results harness.Results) error { return run.Write(results) }
 // one fails, even because its renderer panics, the others are still written and the error is returned.
 func WriteFiles(dir string, in Input) error { return run.WriteFiles(dir, in) }
 
-// Text writes the result for the terminal: the verdict, what happened, and what to type next. It fits on a screen of 24
+// Text writes the result for the terminal: the verdict, the evidence, what was tested, and the next step. It fits on a screen of 24
 // lines, unless options.Full asks for all facts. No line is wider than options.Width, except for a single long word of a
 // command or path, which must stay whole to be pasted.
 func Text(w io.Writer, in Input, options TextOptions) error { return run.Text(w, in, options) }
@@ -109,3 +114,7 @@ type Change = run.Change
 
 // Changes compares each service before and after the fault of the first finding, and returns those that differ, the most suspect first.
 func Changes(in Input) []Change { return run.ChangesOf(in) }
+
+// Clue returns the best hint at the cause of the first finding: why the cluster did not become ready, or else the first of [Changes].
+// It is "" if there is none, and safe to print.
+func Clue(in Input) string { return run.Clue(in) }

@@ -57,7 +57,7 @@ func (l launcher) recordControl(ctx context.Context, control replay.Control, unt
 	defer func() { _ = os.RemoveAll(dir) }()
 
 	if l.test.Watch != nil {
-		l.test.Watch(harness.Status{Run: l.folder.ID(), Phase: harness.PhaseCheck, PhaseDetail: "running a control"})
+		l.test.Watch(harness.Status{Run: l.folder.ID(), Phase: harness.PhaseCheck, PhaseDetail: "running a control, to find out whether the faults were the cause"})
 	}
 	l.folder = store.Folder{Dir: dir}
 	l.order = replay.Order{Control: control, ControlUntil: until}

@@ -74,7 +74,7 @@ func variablesOf(test harness.Test) ([]string, error) {
 		name, _, _ := strings.Cut(variable, "=")
 		for _, ours := range environment("", nil, nil) {
 			if strings.HasPrefix(ours, name+"=") {
-				return nil, advice.Refuse("cannot set the environment variable %s: the virtual runtime sets it to a fixed value", name)
+				return nil, advice.Refuse("cannot set the environment variable %s: the simulation runtime sets it to a fixed value", name)
 			}
 		}
 	}

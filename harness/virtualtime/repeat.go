@@ -70,7 +70,7 @@ func (l launcher) repeat(ctx context.Context, first *pass) error {
 	defer func() { _ = os.RemoveAll(dir) }()
 
 	if l.test.Watch != nil {
-		l.test.Watch(harness.Status{Run: l.folder.ID(), Phase: harness.PhaseCheck})
+		l.test.Watch(harness.Status{Run: l.folder.ID(), Phase: harness.PhaseCheck, PhaseDetail: "repeating the run, to confirm that it is deterministic"})
 	}
 	again := l
 	again.folder = store.Folder{Dir: dir}

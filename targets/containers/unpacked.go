@@ -16,12 +16,12 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// hasImage reports whether the server is in an image that the native and the virtual runtime can unpack.
+// hasImage reports whether the server is in an image that the native and the simulation runtime can unpack.
 func (t Target) hasImage() bool {
 	return t.Spec.Image != "" && t.Spec.Image != nodes.Self && t.Spec.Image != nodes.Sandbox
 }
 
-// BuildImage unpacks an image for the native or the virtual runtime. "" means the image of the target's version.
+// BuildImage unpacks an image for the native or the simulation runtime. "" means the image of the target's version.
 func (t Target) BuildImage(ctx context.Context, image, runtime string, progress func(string)) (harness.Servers, error) {
 	env := harness.Env{Image: image}
 	if err := t.selectImage(&env, ""); err != nil {

@@ -83,7 +83,7 @@ func (t Target) imageVersion() string {
 	return version
 }
 
-// Build compiles the server from its module for the virtual runtime, and for the native runtime if a version is selected. Otherwise those
+// Build compiles the server from its module for the simulation runtime, and for the native runtime if a version is selected. Otherwise those
 // runtimes run the installed server, or the image if there is none or a version is selected.
 func (t Target) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
 	isSimulated := runtime == harness.VirtualRuntime

@@ -215,7 +215,7 @@ func TestMaelstromPlans(t *testing.T) {
 
 	for want, p := range map[string]plans.Plan{
 		"--port does not apply":                   {Port: 80},
-		"cannot run in the virtual runtime":       {Runtime: harness.VirtualRuntime},
+		"cannot run in the simulation runtime":    {Runtime: harness.VirtualRuntime},
 		"g-set cannot check linearizable":         {Workload: "set", Promises: "linearizable"},
 		"cannot be a role":                        {Roles: []plans.Role{{Name: "app", Plan: node}}},
 		"node does not support the workload lock": {Workload: "lock"},

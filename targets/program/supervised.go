@@ -34,7 +34,7 @@ func (r buildRequest) prepareForSimulation(ctx context.Context, progress func(st
 	return lockstep.Supervised(built, harness.Supervision{Program: program, SearchPath: files.path, Shown: files.files, Env: files.env})
 }
 
-// simulatedSpec describes the nodes in the virtual runtime.
+// simulatedSpec describes the nodes in the simulation runtime.
 func (t *target) simulatedSpec(env harness.Env) nodes.Spec {
 	files := filesNamedBy(t.arguments(env.Nodes))
 	for _, key := range []string{harness.BuiltClient(""), ""} {

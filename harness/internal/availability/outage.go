@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // request is an operation as an outage sees it. Unlike a period, it says nothing about the time until the next one.
@@ -73,7 +74,7 @@ func (t Timeline) Outages(nodes Nodes, from, to time.Duration) Outages {
 	}
 	// The order is total, so that the result does not depend on the order of the nodes.
 	slices.SortFunc(events, func(a, b event) int {
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(b.change, a.change), compareBools(a.wrote, b.wrote), compareBools(a.failed, b.failed))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(b.change, a.change), order.TrueFirst(!a.wrote, !b.wrote), order.TrueFirst(!a.failed, !b.failed))
 	})
 
 	var all Outages
@@ -102,16 +103,6 @@ func (t Timeline) Outages(nodes Nodes, from, to time.Duration) Outages {
 		}
 	}
 	return all
-}
-
-func compareBools(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
 }
 
 // OutagesOf is [Timeline.Outages] for the operations with one function: each that is served ends an outage. A failed comparison and a held

@@ -168,6 +168,21 @@ func Merge(rows []Row, belongTogether func(a, b Row) bool) []Row {
 	return merged
 }
 
+// Join returns the grid of two runs of one plan, with the worst of their cells. If their requests differ, it returns the first.
+func (g Grid) Join(other Grid) Grid {
+	if !slices.EqualFunc(g.Requests, other.Requests, func(a, b Request) bool { return a.Name == b.Name }) {
+		return g
+	}
+	isSameFailure := func(a, b Row) bool { return a.HasSameServices(b) && slices.Equal(a.Kinds, b.Kinds) }
+	joined := Grid{Requests: slices.Clone(g.Requests), Rows: Merge(slices.Concat(g.Rows, other.Rows), isSameFailure)}
+	for i, request := range other.Requests {
+		joined.Requests[i].Sent += request.Sent
+		joined.Requests[i].Served += request.Served
+	}
+	joined.Untested = slices.DeleteFunc(slices.Clone(g.Untested), func(service string) bool { return !slices.Contains(other.Untested, service) })
+	return joined
+}
+
 // union appends the elements that a list lacks, without changing the original.
 func union[T comparable](list []T, more ...T) []T {
 	for _, element := range more {

@@ -30,3 +30,6 @@ const (
 // RoundAllowance is the time for each recovery with which a time limit is meant to leave room for all of its paced faults. If recoveries
 // take longer, the load continues past such a limit.
 const RoundAllowance = 30 * time.Second
+
+// NotReadyAfterHeal begins the text of the event that says why a cluster did not become ready after its faults.
+const NotReadyAfterHeal = "after the faults were healed, the cluster was still not ready: "

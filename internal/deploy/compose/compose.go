@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
 // Options say which project to load.
@@ -190,13 +191,42 @@ func (l *Loaded) Commands() []string {
 	resolved, _ := json.Marshal(l.Project) // it has only texts and numbers
 	lines := []string{fmt.Sprintf("compose: %s (resolved: %.16x)", strings.Join(l.Files, " "), sha256.Sum256(resolved))}
 	for _, c := range l.Containers {
-		source := c.Image
-		if c.Build != nil {
-			source = "built from " + shortPath(c.Build.Context)
-		}
-		lines = append(lines, "  "+c.Service+": "+source)
+		lines = append(lines, serviceLine(c))
 	}
 	return slices.Compact(lines)
+}
+
+func serviceLine(c *project.Container) string {
+	source := c.Image
+	if c.Build != nil {
+		source = "built from " + shortPath(c.Build.Context)
+	}
+	return "  " + c.Service + ": " + source
+}
+
+// Detailed adds to each service in the result of [Loaded.Commands] what it runs, and which of the user's files it gets.
+func (l *Loaded) Detailed(commands []string) (lines []string) {
+	for _, line := range commands {
+		lines = append(lines, line)
+		at := slices.IndexFunc(l.Containers, func(c *project.Container) bool { return serviceLine(c) == line })
+		if at < 0 {
+			continue
+		}
+
+		c := l.Containers[at]
+		if len(c.Entrypoint) > 0 {
+			lines = append(lines, "    entrypoint: "+shell.Join(c.Entrypoint))
+		}
+		if len(c.Command) > 0 {
+			lines = append(lines, "    command: "+shell.Join(c.Command))
+		}
+		for _, m := range c.Mounts {
+			if m.Store.Source != "" {
+				lines = append(lines, "    gets a copy of "+shortPath(m.Store.Source)+" at "+m.Target)
+			}
+		}
+	}
+	return lines
 }
 
 // IgnoredKeys returns the keys of Ignored in order.

@@ -11,7 +11,7 @@ import (
 // Image is the configuration of an image that this machine has.
 type Image struct {
 	Ref string `json:"-"` // the name by which a container engine finds it
-	// Path is that of the harness.Executable of an image that has been unpacked for the native or the virtual runtime.
+	// Path is that of the harness.Executable of an image that has been unpacked for the native or the simulation runtime.
 	Path string `json:"-"`
 
 	Entrypoint, Command []string

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
@@ -93,7 +94,18 @@ func (c Command) Renaming(name, newName string) Command {
 func (c Command) String() string { return c.withProgram(StoredProgram) }
 
 // Typed returns the command as this user types it, in one line of printable text.
-func (c Command) Typed() string { return c.withProgram(Program()) }
+func (c Command) Typed() string { return c.withShownNames().withProgram(Program()) }
+
+// withShownNames replaces the stored name of a runtime with the one that users see.
+func (c Command) withShownNames() Command {
+	c.Flags = slices.Clone(c.Flags)
+	for i, f := range c.Flags {
+		if f.Name == "runtime" {
+			c.Flags[i].Value = runtimename.Shown(f.Value)
+		}
+	}
+	return c
+}
 
 func (c Command) withProgram(program string) string {
 	text := program + " " + c.Subcommand

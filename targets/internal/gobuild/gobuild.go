@@ -26,7 +26,7 @@ type Request struct {
 	Name          string // of the executable, and of the server in messages
 	// Runtime is harness.NativeRuntime, ContainerRuntime or VirtualRuntime.
 	Runtime string
-	// IsSupervised leaves the simulator out of a build for the virtual runtime. A server that needs cgo is built in that way in any case.
+	// IsSupervised leaves the simulator out of a build for the simulation runtime. A server that needs cgo is built in that way in any case.
 	// The result then has an empty Supervision, for the caller to fill in.
 	IsSupervised bool
 	// Revision is a git revision of the repository that contains Dir. If it is set, that revision is built instead of the working tree.

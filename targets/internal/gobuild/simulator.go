@@ -32,7 +32,7 @@ func checkSystem(where, goos, goarch string) error {
 		}.Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", "containers"))
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{
-			Err: fmt.Errorf("the virtual runtime can run Go servers only on amd64 and arm64, not on %s", goarch),
+			Err: fmt.Errorf("the simulation runtime can run Go servers only on amd64 and arm64, not on %s", goarch),
 		}.Tryf("use %s", remedy.Set("runtime", "containers"))
 	}
 	return nil

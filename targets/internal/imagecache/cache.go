@@ -1,4 +1,4 @@
-// Package imagecache unpacks container images for the native and the virtual runtime, without a daemon or privileges.
+// Package imagecache unpacks container images for the native and the simulation runtime, without a daemon or privileges.
 //
 // The key of an image is its ID, the digest of its configuration. Unlike the digest of a manifest, that is the same in a registry, in an
 // engine and in an archive. It covers the content of the layers, which is verified.

@@ -59,7 +59,7 @@ func (tests keyTests) usedBy(containers []*project.Container) (used []string) {
 	return used
 }
 
-// Check refuses a project that the native or the virtual runtime cannot start. Otherwise it returns notes about the keys that the runtime
+// Check refuses a project that the native or the simulation runtime cannot start. Otherwise it returns notes about the keys that the runtime
 // ignores.
 func Check(p *project.Project, runtime string) (notes []string, err error) {
 	if refused := refusedOfNetworks(p); len(refused) > 0 {

@@ -1,4 +1,4 @@
-// Package inimage says what the nodes of a job mean in the native and the virtual runtime if they run images. It does there what the engine
+// Package inimage says what the nodes of a job mean in the native and the simulation runtime if they run images. It does there what the engine
 // does for containers, so both runtimes work from the same description.
 package inimage
 

@@ -57,7 +57,7 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 	}
 
 	_, err := Check(p, "virtual")
-	for _, want := range []string{"the virtual runtime", "enable_ipv6 (the network six)", "static addresses"} {
+	for _, want := range []string{"the simulation runtime", "enable_ipv6 (the network six)", "static addresses"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
@@ -81,7 +81,7 @@ func TestWhatAServerCanDoWithoutIsNoted(t *testing.T) {
 		t.Fatalf("got %q, %v", notes, err)
 	}
 	for _, want := range []string{
-		"the virtual runtime", "tty (db)", "platform (db)", "tmpfs (db)", "IPC namespace (db)", "dns (db)", "cpu_shares (db)", "cpuset (db)",
+		"the simulation runtime", "tty (db)", "platform (db)", "tmpfs (db)", "IPC namespace (db)", "dns (db)", "cpu_shares (db)", "cpuset (db)",
 		"cpu_quota (db)", "memswap_limit (db)", "mem_limit (hook)", "ulimits (hook)",
 	} {
 		if !strings.Contains(notes[0], want) {

@@ -93,7 +93,7 @@ func TestWithoutDockerAnImageRunsNatively(t *testing.T) {
 		`unshare -rm sh -c 'mount -t tmpfs none /var/run && exec "$@"' sh `
 	const run = "capsize run compose.yaml --allow-command --nemesis kill --time-limit 3s --interval 2s --fault-duration 200ms --rate 50 --seed 1"
 
-	w.expect(withoutDocker+run, exitcode.Valid, "in namespaces")
+	w.expect(withoutDocker+run, exitcode.Valid, ", native")
 	w.expect(withoutDocker+"capsize clean --images", 0, `redis.tar \(.*B\) removed`)
 	w.expect(withoutDocker+"capsize clean --images", 0, "no images")
 	w.expect(run+"; status=$?; docker rmi $(docker images -q --format '{{.Repository}}:{{.Tag}}' capsize-archive); exit $status", exitcode.Valid,
@@ -112,13 +112,15 @@ func TestAFailureInContainersLeadsToAnExactReplay(t *testing.T) {
 	defer w.expect("docker rmi "+tag, 0)
 	w.write("compose.yaml", "services:\n  redis: {image: '"+tag+"', volumes: [/data], "+
 		"command: redis-server --protected-mode no --dir /data --appendonly yes --appendfsync no}")
-	w.expect("capsize run compose.yaml"+onePowerLoss, exitcode.Violation, `simulate capsize repro \S+ (\\ )?--allow-command (\\ )?--runtime virtual`)
+	w.expect("capsize run compose.yaml"+onePowerLoss, exitcode.Violation, `next find the cause: capsize why \w{4} --allow-command`)
 
 	w.expect("docker tag capsize-standin/valkey "+tag, 0) // which has no redis-server
 	w.expect("cp -RL results/runs/latest real", 0)
 	w.expect("capsize repro latest --allow-command --runtime virtual", exitcode.Violation,
 		tag+" is another image now", `occurred in simulation with seed \d+: lost write`, "capsize why ")
 	w.expect("cp -RL results/runs/latest-failed found && capsize repro found --allow-command", exitcode.Violation, "reproduced exactly")
+	w.expect("capsize why real --allow-command --budget 1ms --json >json", exitcode.Unknown, "no simulated run ended in time")
+	w.expect("test ! -s json", 0)
 	w.expect("capsize why real --allow-command", exitcode.Valid, "lost write at .* occurs in simulation .* unplug")
 	w.expect("capsize debug found --allow-command -- -batch -ex bt", exitcode.Valid, "epoll_wait|aeMain")
 

@@ -27,8 +27,8 @@ func TestExamplesOfServers(t *testing.T) {
 		says                string
 	}{
 		{"sh", "programs.md", "./kv", 1, "checked against the default guarantee (linearizable)"},
-		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes in namespaces"},
-		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes in namespaces"},
+		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes, native"},
+		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes, native"},
 		{"postgres", "programs.md", "speaks: postgres", 0, "list-append"},
 		{"/usr/bin/python3", "clients.md", "run --client", 1, "VIOLATION kv"},
 	} {
@@ -60,8 +60,9 @@ func TestEveryCommandWithAServer(t *testing.T) {
 	p := newProject(t)
 	p.typed("capsize init --speaks http -- ./kv {others:{name}:8080}", 0, "wrote capsize.yaml", "workflows/capsize.yml")
 	p.typed(`printf 'time_limit: 2s\nrate: 400\nnemesis: kill:all\nfault_duration: 200ms\nworkload: register-once\nfailover: 10ms\n' >>capsize.yaml; capsize init`, 0, "already exists and was not changed")
-	said := p.typed("capsize run --allow-command --formed $'true\\ntest \"it\\'s  so\"'", 1, "from capsize.yaml: run: ./kv")
-	_, again, _ := strings.Cut(said, "  rerun")
+	p.typed("capsize run --allow-command --formed $'true\\ntest \"it\\'s  so\"'", 1, "from capsize.yaml: run: ./kv")
+	_, again, _ := strings.Cut(p.typed("capsize show --full", 1), "  rerun")
+	again, _, _ = strings.Cut(again, "\n  explain")
 	p.typed("mv capsize.yaml other.yaml; "+again, 1, "writes were lost")
 	p.typed("mv other.yaml capsize.yaml; capsize export latest --to zip --file bug.zip", 0)
 	for _, c := range []struct {

@@ -18,7 +18,7 @@ import (
 // Report builds the report of a stored comparison from its run directories, and returns it with the exit code.
 func Report(parts plans.Parts, file *comparefile.File) (all report.Comparison, exit int, err error) {
 	all = report.Comparison{
-		Command: file.Command, Require: file.Require, For: file.For, MaxOutageMS: file.MaxOutageMS, File: file.Path,
+		Command: file.Command, Additions: file.Additions, Require: file.Require, For: file.For, MaxOutageMS: file.MaxOutageMS, File: file.Path,
 	}
 	shared, own := describeConditions(file.Rows)
 	all.Setting = shared

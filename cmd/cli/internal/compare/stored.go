@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -34,7 +35,19 @@ func (m *comparison) storeSetups(setups []*setup) error {
 		}
 	}
 	m.Stored.Command = m.extendedCommand(m.Command).String()
+	m.Stored.Additions = append(m.Stored.Additions, m.additionCommand().String())
 	return m.Stored.Save()
+}
+
+// additionCommand returns the command that adds to a stored comparison, without the flags that it takes from that comparison.
+func (m *comparison) additionCommand() cmdline.Command {
+	stored, _ := cmdline.Parse(m.Stored.Command) // the caller has taken its options from it
+	addition := m.Command
+	addition.Args = append([]string{filepath.Base(m.Stored.Path)}, addition.Args...)
+	addition.Flags = slices.DeleteFunc(slices.Clone(addition.Flags), func(f cmdline.Flag) bool {
+		return slices.Contains(stored.Flags, f) && f.Name != cmdline.AllowFlag
+	})
+	return addition
 }
 
 // adoptRow gives a setup the stored row of its target, or adds its row to the file.

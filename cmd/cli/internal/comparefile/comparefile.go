@@ -37,7 +37,10 @@ func IsName(argument string) bool { return strings.HasSuffix(argument, suffix) }
 type File struct {
 	Schema string `json:"schema"`
 	// Command repeats the whole comparison. Its flags also apply to targets that are added later.
-	Command     string  `json:"command"`
+	Command string `json:"command"`
+	// Additions has the commands that have added targets or runs, each with its own number of runs, budget and runtime.
+	Additions []string `json:"additions,omitempty"`
+
 	For         string  `json:"for,omitempty"`
 	Require     string  `json:"require,omitempty"`
 	MaxOutageMS float64 `json:"max_outage_ms,omitempty"`

@@ -22,7 +22,11 @@ type Console struct {
 	Verbose bool
 	Naming  remedy.Naming // nil unless the command uses a plan file
 
-	soFar *soFar // what the batches of the command have shown; nil before the first
+	// ErasesSummary makes a terminal show the routine lines of a project's summary only with the progress, so that a verdict has room.
+	ErasesSummary bool
+
+	summary []string // those lines
+	soFar   *soFar   // what the batches of the command have shown; nil before the first
 }
 
 // PrintJSON prints one value as indented JSON.
@@ -59,6 +63,14 @@ func Width(w io.Writer) int {
 		}
 	}
 	return 80
+}
+
+// height returns the lines of the terminal, or 0 if there is none.
+func height(w io.Writer) (lines int) {
+	if f, ok := w.(*os.File); ok {
+		_, lines, _ = term.GetSize(int(f.Fd())) // it is 0 after an error
+	}
+	return lines
 }
 
 // PrintSteps prints what the user can do next.

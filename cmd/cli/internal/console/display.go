@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,11 +43,35 @@ func (c *Console) FollowRun(ctx context.Context, test *harness.Test) (_ context.
 
 // Summarize implements [runner.Display].
 func (c *Console) Summarize(subject string, lines []string) {
-	fmt.Fprintln(c.Stderr, OneLine(subject))
+	isErased := c.ErasesSummary && c.NewLiveView().terminal
+	lasting, routine := []string{OneLine(subject)}, []string{OneLine(subject)}
 	for _, line := range lines {
 		topic, text, _ := strings.Cut(OneLine(line), ": ")
-		fmt.Fprintln(c.Stderr, Hanging(fmt.Sprintf("  %-11s", topic), text, Width(c.Stderr)))
+		rows := strings.Split(Hanging(fmt.Sprintf("  %-11s", topic), text, Width(c.Stderr)), "\n")
+		if isErased && slices.Contains(routineTopics, topic) {
+			routine = append(routine, rows...)
+		} else {
+			lasting = append(lasting, rows...)
+		}
 	}
+
+	if len(lasting) > 1 {
+		fmt.Fprintln(c.Stderr, strings.Join(lasting, "\n"))
+	}
+	if len(routine) > 1 {
+		c.summary = routine
+	}
+}
+
+// routineTopics are those of a summary that only confirm what the user knows of the project.
+var routineTopics = []string{"product", "members", "clients", "data", "ignored"}
+
+// KeepSummary prints the lines that ErasesSummary has held back. They matter if a run has no verdict, because its setup may be the cause.
+func (c *Console) KeepSummary() {
+	if len(c.summary) > 0 {
+		fmt.Fprintln(c.Stderr, strings.Join(c.summary, "\n"))
+	}
+	c.summary = nil
 }
 
 // Log implements [runner.Display].

@@ -13,6 +13,7 @@ import (
 
 // PrintError prints an error with the exit code that it causes.
 func (c *Console) PrintError(err error, code int) {
+	c.KeepSummary()
 	columns := math.MaxInt // in a log, each part stays on one line, where grep finds it
 	if IsTerminal(c.Stderr) {
 		columns = Width(c.Stderr)

@@ -30,6 +30,8 @@ type LiveView struct {
 	w        io.Writer
 	terminal bool
 	width    func() int
+	height   int      // 0 if it is unknown
+	header   []string // stands above the progress, if there is room
 	shown    []string // on the terminal at the moment
 	due      time.Time
 	pause    time.Duration // until the next line, if there is no terminal
@@ -44,7 +46,8 @@ const (
 // NewLiveView returns a view that writes to Stderr.
 func (c *Console) NewLiveView() *LiveView {
 	w := c.Stderr
-	v := &LiveView{w: w, terminal: IsTerminal(w) && c.Styled(w), width: func() int { return Width(w) }}
+	v := &LiveView{w: w, terminal: IsTerminal(w) && c.Styled(w), height: height(w), header: c.summary}
+	v.width = func() int { return Width(w) }
 	if !v.terminal {
 		v.due, v.pause = time.Now().Add(firstLine), firstLine
 	}
@@ -59,7 +62,12 @@ func (v *LiveView) Show(p runner.Progress) {
 	case now.Before(v.due):
 	case v.terminal:
 		v.due = now.Add(redrawn)
-		_, _ = v.redraw("", linesOf(p, v.width()))
+		p.Earlier = slices.Concat(v.header, p.Earlier)
+		lines := linesOf(p, v.width())
+		if v.height > 1 { // lines that have scrolled off could not be erased
+			lines = lines[max(len(lines)-(v.height-1), 0):]
+		}
+		_, _ = v.redraw("", lines)
 	default:
 		v.pause = min(2*v.pause, rarestLine)
 		v.due = now.Add(v.pause)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -31,7 +32,7 @@ func (s *terminal) String() string { return strings.Join(s.lines, "\n") }
 // onTerminal returns the view of a run on a screen of so many columns, and a function that shows statuses and returns the screen.
 func onTerminal(width int) (*runView, func(...harness.Status) string) {
 	screen := new(terminal)
-	v := &runView{LiveView: &LiveView{w: screen, terminal: true, width: func() int { return width }}}
+	v := &runView{LiveView: &LiveView{w: screen, terminal: true, width: func() int { return width }, height: 24}}
 	return v, func(statuses ...harness.Status) string {
 		for _, s := range statuses {
 			v.due = time.Time{}
@@ -225,4 +226,40 @@ func TestALogHasALineForEachPhaseAndSomeBetween(t *testing.T) {
 			t.Errorf("it said:\n%s", &text)
 		}
 	})
+}
+
+func TestASlowRecoveryCorrectsTheEstimateAndThenCountsDown(t *testing.T) {
+	v, show := onTerminal(80)
+	v.load = loadTime{round: 2 * time.Minute, isOneRound: true}
+	s := harness.Status{Phase: harness.PhaseLoad, Limit: time.Hour, FaultsPlanned: 9}
+	for _, step := range []struct {
+		elapsed, waited time.Duration
+		over            int
+		want            string
+	}{
+		{15 * time.Second, 0, 1, "1 of 9 faults · no anomaly yet · 2 min left"},
+		{time.Minute, 0, 1, "1 of 9 faults · no anomaly yet · 4 min 15 s left"},
+		{2 * time.Minute, time.Minute, 1, "waiting for the recovery · at most 5 min left"},
+	} {
+		s.Elapsed, s.FaultsOver = step.elapsed, step.over
+		s.Wait = harness.WaitStatus{For: "the recovery", Elapsed: step.waited, Left: 5 * time.Minute}
+		if screen := show(s); !strings.Contains(screen, step.want) {
+			t.Errorf("want %q:\n%s", step.want, screen)
+		}
+	}
+}
+
+func TestTheSummaryStaysOnTheScreenOnlyWithTheProgress(t *testing.T) {
+	v, show := onTerminal(80)
+	v.header = []string{"compose.yaml", "  members    api, db"}
+	if screen := show(busy(3)); !strings.HasPrefix(screen, "compose.yaml\n  members") {
+		t.Errorf("during the run:\n%s", screen)
+	}
+	v.header = slices.Repeat(v.header, 20)
+	if screen := show(busy(3)); strings.Count(screen, "\n") >= 23 || !strings.Contains(screen, "▸ load") {
+		t.Errorf("lines that scroll off cannot be erased:\n%s", screen)
+	}
+	if screen := show(harness.Status{Phase: harness.PhaseDone}); screen != "" {
+		t.Errorf("the verdict would follow:\n%s", screen)
+	}
 }

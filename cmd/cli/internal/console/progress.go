@@ -27,31 +27,52 @@ func (v *LiveView) FollowCheck(ctx context.Context, ops int, limit time.Duration
 func (v *LiveView) followVirtual(ctx context.Context, test *harness.Test) (_ context.Context, stop func()) {
 	ctx, checked := watchCheck(ctx)
 	var simulated atomic.Int64
-	var isRepeating atomic.Bool
-	test.Watch = func(s harness.Status) {
-		simulated.Store(int64(s.Elapsed))
-		isRepeating.Store(s.Phase == harness.PhaseCheck)
-	}
+	var again atomic.Pointer[furtherPass]
 	began := time.Now()
+	test.Watch = func(s harness.Status) {
+		if s.Phase != harness.PhaseCheck {
+			simulated.Store(int64(s.Elapsed))
+			return
+		}
+		pass := &furtherPass{purpose: s.PhaseDetail, began: time.Now(), expected: time.Since(began)}
+		if earlier := again.Load(); earlier != nil {
+			pass.expected = earlier.expected
+		}
+		again.Store(pass)
+	}
 	load := loadTimeOf(*test)
-	if load.isOneRound {
-		fmt.Fprintf(v, "simulating %s of load\n", load)
+	if load.isOneRound && !v.terminal {
+		fmt.Fprintf(v, "simulating about %s of load\n", harness.HowLong(load.round))
 	}
 	if warning := load.warning(); warning != "" {
 		fmt.Fprintln(v, warning)
 	}
 	return ctx, v.Follow(func() runner.Progress {
-		if isRepeating.Load() {
-			return runner.Progress{Done: "repeating the run, to confirm that it is deterministic"}
+		if pass := again.Load(); pass != nil {
+			return pass.progress(time.Now())
 		}
 		s, done := checked(), time.Duration(simulated.Load())
 		if s.PhaseDetail = "checking"; s.ToCheck > 0 || s.Found || done >= load.limit {
 			return checkProgress(s)
 		}
-		p := load.progress(done, time.Since(began))
-		p.Done += " simulated"
-		return p
+		return load.simulatedProgress(done, time.Since(began))
 	})
+}
+
+// furtherPass is a simulation that the verdict needs after the first. It is expected to take as long as that.
+type furtherPass struct {
+	purpose  string
+	began    time.Time
+	expected time.Duration
+}
+
+func (f furtherPass) progress(now time.Time) runner.Progress {
+	p := runner.Progress{Done: f.purpose}
+	if elapsed := now.Sub(f.began); elapsed < f.expected {
+		p.Share = elapsed.Seconds() / f.expected.Seconds()
+		p.Left = runner.TimeLeft(f.expected - elapsed)
+	}
+	return p
 }
 
 // watchCheck returns a context for a check, and a function that says what the checker has reported.

@@ -79,3 +79,18 @@ func TestALongVirtualRunSaysHowFarItIs(t *testing.T) {
 		}
 	})
 }
+
+func TestAControlIsExpectedToTakeAsLongAsItsRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var said strings.Builder
+		test := harness.Test{TimeLimit: time.Hour}
+		_, stop := (&Console{Stderr: &said}).NewLiveView().followVirtual(t.Context(), &test)
+		time.Sleep(25 * time.Second)
+		test.Watch(harness.Status{Phase: harness.PhaseCheck, PhaseDetail: "running a control"})
+		time.Sleep(5500 * time.Millisecond)
+		stop()
+		if !strings.HasSuffix(said.String(), "  running a control · 20 s left\n") {
+			t.Errorf("it said %q", said.String())
+		}
+	})
+}

@@ -90,13 +90,16 @@ func overLine(s harness.Status, width int) string {
 // firstCountdown is when a phase begins to show how long it may still wait. Most end sooner, and their limits are far longer.
 const firstCountdown = 5 * time.Second
 
+// firstCountdownUnderLoad is longer, because the estimate of the load allows for the usual recovery from each fault.
+const firstCountdownUnderLoad = 20 * time.Second
+
 func (v *runView) progress() runner.Progress {
 	s := v.last
 	p := runner.Progress{Done: s.PhaseDetail}
 	switch {
 	case s.Phase == harness.PhaseLoad && s.Limit > 0:
 		v.load.limit = s.Limit
-		p = v.load.progress(s.Elapsed, s.Elapsed)
+		p = v.load.progress(s)
 		p.Found = foundText(s.Found)
 	case s.Phase == harness.PhaseCheck:
 		p = checkProgress(s)
@@ -105,6 +108,14 @@ func (v *runView) progress() runner.Progress {
 	}
 	if left := s.Limit - s.Elapsed; s.Phase != harness.PhaseLoad && left > 0 && s.Elapsed >= firstCountdown {
 		p.Left = "at most " + runner.TimeLeft(left)
+	}
+	switch isLoad := s.Phase == harness.PhaseLoad; {
+	case isLoad && s.Wait.Elapsed >= firstCountdownUnderLoad:
+		p.Done = "waiting for " + s.Wait.For
+		p.Found = ""
+		p.Left = "at most " + runner.TimeLeft(s.Wait.Left)
+	case !isLoad && s.Wait.Elapsed >= firstCountdown:
+		p.Left = "at most " + runner.TimeLeft(s.Wait.Left)
 	}
 	p.Done = strings.TrimSpace(fmt.Sprintf("%-12s %s", s.Phase, p.Done))
 	p.Earlier = v.over

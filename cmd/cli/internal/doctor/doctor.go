@@ -22,6 +22,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/outdir"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -33,7 +34,7 @@ type Check string
 
 // The checks on which a [Use] depends.
 const (
-	virtual    Check = "virtual"
+	virtual    Check = runtimename.Simulation
 	goServers  Check = "go servers"
 	anyServer  Check = "any server"
 	namespaces Check = "namespaces"

@@ -26,7 +26,7 @@ func TestEachUseThatDoesNotWorkHasItsFix(t *testing.T) {
 		{"neither runtime", []Check{goServers, anyServer, namespaces, sandbox}, false, "✗namespaces ✗namespaces ✗namespaces"},
 		{"Linux without Go", []Check{goServers}, false, "✓ !go servers ✓"},
 		{"arm64", []Check{anyServer}, false, "✓ !any server !any server"},
-		{"a Mac", []Check{virtual, goServers, anyServer, namespaces}, false, "!namespaces ✗virtual !virtual"},
+		{"a Mac", []Check{virtual, goServers, anyServer, namespaces}, false, "!namespaces ✗simulation !simulation"},
 		{"a default container", []Check{goServers, anyServer, namespaces, docker}, false, "✗namespaces ✗namespaces ✗namespaces"},
 		{"a full disk", []Check{directory}, false, "✗directory ✗directory ✗directory"},
 	} {

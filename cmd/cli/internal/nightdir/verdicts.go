@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/store"
@@ -24,7 +23,7 @@ type Verdict struct {
 
 // VerdictOf returns the verdict that [nights.Judge] has reached.
 func VerdictOf(n nights.Night) Verdict {
-	lostData := slices.ContainsFunc(n.Allowed, func(f nights.Failure) bool { return f.Guarantee == harness.Durable })
+	lostData := slices.ContainsFunc(n.Allowed, nights.Failure.LosesData)
 	return Verdict{Exit: n.Exit, Headline: n.Headline, Finished: n.Finished, Shard: n.Shard, LostData: lostData}
 }
 

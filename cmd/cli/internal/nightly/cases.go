@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/program"
@@ -209,7 +210,7 @@ func scheduledFaults(p plans.Plan) string {
 
 var callSites = regexp.MustCompile(`:?@[^\s,]+`)
 
-// summaryOf says in a few words what a test does: "watch under admin:one:compact; 1 node; virtual".
+// summaryOf says in a few words what a test does: "watch under admin:one:compact; 1 node; simulation".
 func summaryOf(c Test) string {
 	p := c.planOf(c.Seed)
 	parts := []string{cmp.Or(p.Workload, "any workload") + " under " + callSites.ReplaceAllString(c.Faults, " at a call site")}
@@ -222,5 +223,5 @@ func summaryOf(c Test) string {
 	if p.Tuning != "" {
 		parts = append(parts, p.Tuning)
 	}
-	return strings.Join(append(parts, p.Runtime), "; ")
+	return strings.Join(append(parts, runtimename.Shown(p.Runtime)), "; ")
 }

@@ -56,6 +56,10 @@ func runLine(e pool.Result, of Test) nights.Run {
 		if r.Verdict != harness.Allowed {
 			r.What = cmp.Or(res.Inconclusive, r.What)
 		}
+		if r.Verdict == harness.Invalid {
+			in, _ := report.Gather(res) // without the run's files, there is no clue
+			r.Clue = report.Clue(in)
+		}
 		r.Command = rerunCommand(e)
 		r.Undecided = res.IsUndecided()
 		r.Cause = string(runcount.CauseOf(res))

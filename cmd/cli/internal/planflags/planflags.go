@@ -14,6 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 	"github.com/capsize-dev/capsize/targets/program"
 )
@@ -101,6 +102,10 @@ func define(flags *pflag.FlagSet, key plankey.Key, p *plans.Plan) {
 	name, short, help := key.FlagName(), key.Shorthand, Help(key.Name)
 	switch value := field.Addr().Interface().(type) {
 	case *string:
+		if key.Name == "runtime" {
+			BindRuntime(flags, value, help)
+			break
+		}
 		flags.StringVarP(value, name, short, *value, help)
 	case *[]string:
 		flags.StringArrayVarP(value, name, short, *value, help)
@@ -129,6 +134,27 @@ func define(flags *pflag.FlagSet, key plankey.Key, p *plans.Plan) {
 	}
 	flags.Lookup(name).Annotations = annotations
 }
+
+// BindRuntime defines --runtime, which sets the stored name of a runtime.
+func BindRuntime(flags *pflag.FlagSet, runtime *string, help string) {
+	flags.Var(runtimeValue{runtime}, "runtime", help)
+}
+
+type runtimeValue struct{ stored *string }
+
+func (v runtimeValue) String() string {
+	if v.stored == nil {
+		return ""
+	}
+	return *v.stored
+}
+
+func (v runtimeValue) Set(name string) error {
+	*v.stored = runtimename.Stored(name)
+	return nil
+}
+
+func (runtimeValue) Type() string { return "string" }
 
 type seedValue struct{ seed **uint64 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report"
@@ -59,6 +60,10 @@ func seedOf(e pool.Result) uint64 {
 
 // tell prints how often the violation recurred.
 func (r *repetition) tell() {
+	if r.isSearch && r.tally.Total() == 0 && !r.until.IsZero() {
+		fmt.Fprintln(r.Stdout, "? no simulated run ended in time; give the search a longer --budget")
+		return
+	}
 	if r.isSearch && r.rate.Runs > 0 {
 		r.tellSearch()
 		return
@@ -131,15 +136,15 @@ func (r *repetition) adviseNextSteps() {
 	if r.Results.Dir == "" {
 		name = r.shown // a plan cannot be shrunk
 	}
-	shrink := cmdline.New("shrink", name).Allowing(r.Plan.NeedsTrust())
+	shrink := r.Records.Replay("shrink", name, r.Plan)
 	if r.Violation != "" {
 		shrink = shrink.With("violation", r.Violation)
 	}
 
-	steps := []string{cmdline.New("explain", r.shown).Typed()}
-	repro := shrink.As("repro")
+	steps := []string{cmdline.New("explain", records.ShortName(r.shown)).Typed()}
+	repro := shrink.As("repro").Allowing(r.Plan.NeedsTrust()) // another commit may have other commands
 	if r.Plan.Runtime == harness.VirtualRuntime {
-		steps = append(steps, cmdline.New("why", r.shown).Allowing(r.Plan.NeedsTrust()).Typed())
+		steps = append(steps, r.Records.Replay("why", r.shown, r.Plan).Typed())
 	} else { // in simulation, other programs need other seeds, and more of them
 		repro = repro.With("runs", r.rate.RunsToRuleOut())
 	}

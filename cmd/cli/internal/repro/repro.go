@@ -45,7 +45,7 @@ type Options struct {
 	Settings   ServerSettings
 	Runtime    string // "" means that of the run
 
-	until   time.Time   // no run starts after it, unless it is zero
+	until   time.Time   // when a search is cut off, unless it is zero
 	onFound func(Found) // if it is set, a successful search in simulation prints nothing
 }
 
@@ -125,7 +125,7 @@ func (rp *Repeater) Repeat(ctx context.Context, ref string, r Options) (exit int
 
 // repeat makes the runs, prints what they showed, and returns the exit code.
 func (r *repetition) repeat(ctx context.Context) (exit int, err error) {
-	o := runner.BatchOptions{Out: r.Out, Jobs: r.Jobs, Runs: r.Runs, Until: r.until}
+	o := runner.BatchOptions{Out: r.Out, Jobs: r.Jobs, Runs: r.Runs, Until: r.until, Cutoff: r.until}
 	if r.UntilFail {
 		o.Runs = 0 // the number of runs is unknown
 	}
@@ -135,7 +135,7 @@ func (r *repetition) repeat(ctx context.Context) (exit int, err error) {
 	for more := true; more && err == nil; { // the batch ends when next has no run, and more may be needed after all
 		before := r.begun
 		err = r.Runner.Batch(ctx, o, r.next, r.done)
-		more = r.begun > before
+		more = r.begun > before && (r.until.IsZero() || time.Now().Before(r.until))
 	}
 	switch {
 	case err != nil:

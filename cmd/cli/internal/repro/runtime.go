@@ -3,6 +3,7 @@ package repro
 import (
 	"context"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // inRuntime returns the plan of a run for another runtime.
@@ -41,8 +41,11 @@ type Found struct {
 	Anomaly string // the name of the violation, which need not be in the run's headline
 }
 
-// FindInSimulation searches for the violation of a real run until a deadline. If it finds none, it prints why, and Dir is "".
-func (rp *Repeater) FindInSimulation(ctx context.Context, ref string, o Options, deadline time.Time) (found Found, err error) {
+// FindInSimulation searches for the violation of a real run until a deadline. If it finds none, it writes why to w, and Dir is "".
+func (rp *Repeater) FindInSimulation(ctx context.Context, w io.Writer, ref string, o Options, deadline time.Time) (found Found, err error) {
+	defer func(stdout io.Writer) { rp.Stdout = stdout }(rp.Stdout)
+	rp.Stdout = w
+
 	o.Runtime = harness.VirtualRuntime
 	o.until = deadline
 	o.onFound = func(f Found) { found = f }
@@ -87,7 +90,7 @@ func (r *repetition) tellSearch() {
 		text := fmt.Sprintf("the violation did not occur in %s: %s", harness.Counted(r.rate.Runs, "simulated run"), anomaly)
 		fmt.Fprintln(r.Stdout, console.Hanging("? ", text, width))
 		r.tellOthers()
-		console.PrintSteps(r.Stdout, cmdline.New("shrink", r.Name).Allowing(r.Plan.NeedsTrust()).Typed())
+		console.PrintSteps(r.Stdout, r.Records.Replay("shrink", r.Name, r.Plan).Typed())
 		return
 	}
 
@@ -97,7 +100,7 @@ func (r *repetition) tellSearch() {
 	}
 	text := fmt.Sprintf("the violation occurred in simulation with seed %d: %s", r.shownSeed, anomaly)
 	fmt.Fprintln(r.Stdout, console.Hanging("✗ ", text, width))
-	why := cmdline.New("why", r.shown).Allowing(r.Plan.NeedsTrust())
+	why := r.Records.Replay("why", r.shown, r.Plan)
 	if r.shownAnomaly != r.Want.Anomaly { // they would take that of the headline
 		why = why.With("violation", r.Want.Anomaly)
 	}

@@ -118,7 +118,8 @@ func (r *repetition) adviseSeeds() {
 	}
 
 	namesFile := len(run.Server) == 0
-	run = run.Allowing(namesFile && r.Plan.NeedsTrust()).With("runs", affordableRuns(r.took))
+	run = run.Without(cmdline.AllowFlag).Allowing(namesFile && r.Plan.NeedsTrust() && !r.Records.IsTrusted(r.Name))
+	run = run.With("runs", affordableRuns(r.took))
 	fmt.Fprintf(r.Stdout, "  To measure how often a violation occurs, try other seeds:\n         %s\n", run.Typed())
 }
 

@@ -27,7 +27,9 @@ import (
 type SimulatedRun struct {
 	Folder store.Folder
 	info   harness.RunInfo
-	ref    string // how another command names it
+	ref    string // its directory, or the name of its archive
+
+	isTrusted bool // its plan runs without --allow-command
 
 	plan   plans.Plan
 	goTest *investigate.GoTest
@@ -56,6 +58,7 @@ func (rp *Repeater) SimulatedRun(ref, out, command string) (run SimulatedRun, er
 
 	if !run.info.FromGoTest() {
 		run.plan, err = rp.planOfRun(ref, run.Folder, run.info)
+		run.isTrusted = rp.Records.IsTrusted(run.ref)
 		return run, err
 	}
 
@@ -73,7 +76,7 @@ func (rp *Repeater) SimulatedRun(ref, out, command string) (run SimulatedRun, er
 
 // Command returns a command that replays the run.
 func (r SimulatedRun) Command(subcommand string) cmdline.Command {
-	return cmdline.New(subcommand, r.ref).Allowing(r.goTest != nil || r.plan.NeedsTrust())
+	return cmdline.New(subcommand, records.ShortName(r.ref)).Allowing(r.goTest != nil || r.plan.NeedsTrust() && !r.isTrusted)
 }
 
 // searchCommand returns the command that looks for a failing run of the current build.
@@ -93,9 +96,9 @@ func (rp *Repeater) refuseRealRun(run SimulatedRun, command string) error {
 	}
 
 	if !rp.canSimulate(p) {
-		return console.Suggest(refusal, cmdline.New("shrink", run.ref).Allowing(p.NeedsTrust()), "finds the faults that the violation needs")
+		return console.Suggest(refusal, rp.Records.Replay("shrink", run.ref, p), "finds the faults that the violation needs")
 	}
-	search := cmdline.New("repro", run.ref).Allowing(p.NeedsTrust()).With("runtime", harness.VirtualRuntime)
+	search := rp.Records.Replay("repro", run.ref, p).With("runtime", harness.VirtualRuntime)
 	return console.Suggest(refusal, search, "searches for the same violation in simulation")
 }
 

@@ -106,6 +106,12 @@ func Set(path string, tests ...[]string) error {
 	return nil
 }
 
+// Covers reports whether the user trusts the commands of a plan in this directory.
+func Covers(p plans.Plan) bool {
+	record, _ := Open() // an unreadable record trusts nothing
+	return len(record.Plans) > 0 && record.Allows(p.Commands())
+}
+
 // ReadPlan reads a plan for one run, and admits its commands.
 func (g *Gate) ReadPlan(path string) (plans.Plan, error) {
 	p, err := plans.Read(path)

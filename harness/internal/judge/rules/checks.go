@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // This file is about the checks of a plan, which package harness calls invariants.
@@ -48,7 +49,7 @@ func adviseLongerWait(p *Pass) string {
 		return p.Advise("set %s to its interval", remedy.Set("failover"))
 	}
 	return p.Advise("set %s to its interval, or use %s, which waits %s",
-		remedy.Set("failover"), remedy.Set("runtime", "virtual"), prose.HowLong(invariant.SimulatedRepairTime))
+		remedy.Set("failover"), remedy.Set("runtime", runtimename.Simulation), prose.HowLong(invariant.SimulatedRepairTime))
 }
 
 func lateRecoveryOf(r record.InvariantResult, strikes []history.Strike) string {

@@ -76,9 +76,19 @@ var simulatedCPU = &Rule{
 	Remedy: leaveSimulation,
 	Apply: func(p *Pass) {
 		if p.Info.Runtime == record.VirtualRuntime && len(p.History.Strikes) > 0 && p.Outcome.Verdict != consistency.Invalid {
-			p.Note("simulation cannot show an overload of the CPU; %s", p.Advise("to test that, use %s", remedy.Set("runtime", p.Info.RealRuntime())))
+			p.Advise("%s", cpuAdvice(p.Info.RealRuntime()))
+			p.Note("%s", SimulatedCPUNote(p.Info.RealRuntime()))
 		}
 	},
+}
+
+// SimulatedCPUNote returns the note of the rule simulated-cpu, which advises another runtime.
+func SimulatedCPUNote(runtime string) string {
+	return "simulation cannot show an overload of the CPU; " + cpuAdvice(runtime).String()
+}
+
+func cpuAdvice(runtime string) remedy.Text {
+	return remedy.Textf("to test that, use %s", remedy.Set("runtime", runtime))
 }
 
 var threadedServer = &Rule{

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Service is what has changed in a service, or in a node that belongs to none. At least one of its changes is set.
@@ -60,22 +61,12 @@ func Of(in figure.Input) (changed []Service) {
 	}
 
 	slices.SortStableFunc(changed, func(a, b Service) int {
-		return cmp.Or(trueFirst(a.isDown(), b.isDown()), compareRepetitions(a.Repeated, b.Repeated))
+		return cmp.Or(order.TrueFirst(a.isDown(), b.isDown()), compareRepetitions(a.Repeated, b.Repeated))
 	})
 	return changed
 }
 
 func (s Service) isDown() bool { return s.Exits != nil && s.Exits.IsFinal }
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}
 
 // periodOf chooses the fault from which the system did not recover. The cause of any other finding may be any fault, so the comparison is
 // then with the end of the run.
@@ -129,8 +120,9 @@ func (p period) compare(in figure.Input, role harness.Role) Service {
 	s := Service{Name: role.Name}
 	for _, node := range role.Nodes {
 		other := Service{Name: node, Repeated: p.repetitionIn(in, node), Exits: p.exitsOf(in, node)}
-		order := cmp.Or(trueFirst(other.isDown(), s.isDown()), compareRepetitions(other.Repeated, s.Repeated), trueFirst(other.Exits != nil, s.Exits != nil))
-		if order < 0 {
+		rank := cmp.Or(order.TrueFirst(other.isDown(), s.isDown()), compareRepetitions(other.Repeated, s.Repeated),
+			order.TrueFirst(other.Exits != nil, s.Exits != nil))
+		if rank < 0 {
 			s = other
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // Repetition is a log statement that a node did not have under load before the first fault, and kept repeating after the heal.
@@ -24,9 +25,9 @@ type Repetition struct {
 // compareRepetitions puts the more telling one first, and nil last.
 func compareRepetitions(a, b *Repetition) int {
 	if a == nil || b == nil {
-		return trueFirst(a != nil, b != nil)
+		return order.TrueFirst(a != nil, b != nil)
 	}
-	return cmp.Or(trueFirst(a.isAlarming, b.isAlarming), trueFirst(a.Until == 0, b.Until == 0), cmp.Compare(b.Count, a.Count))
+	return cmp.Or(order.TrueFirst(a.isAlarming, b.isAlarming), order.TrueFirst(a.Until == 0, b.Until == 0), cmp.Compare(b.Count, a.Count))
 }
 
 // statement has the occurrences of one log statement.

@@ -23,9 +23,12 @@ var templates = layout.Templates(files)
 type Comparison struct {
 	Targets []*Compared `json:"targets"`
 	Command string      `json:"command"` // to repeat it
-	Setting string      `json:"setting"` // the load and the faults, in words
-	Require string      `json:"require,omitempty"`
-	For     string      `json:"for,omitempty"` // the use, such as locks
+	// Additions has the commands that have extended it. Their runs, budgets and runtimes may differ from those of Command.
+	Additions []string `json:"additions,omitempty"`
+
+	Setting string `json:"setting"` // the load and the faults, in words
+	Require string `json:"require,omitempty"`
+	For     string `json:"for,omitempty"` // the use, such as locks
 	// MaxOutageMS is the availability need: how soon the majority side must serve writes again. 0 means before the partition heals.
 	// It affects Answer and the order of the targets, but is not one of their Needs.
 	MaxOutageMS float64 `json:"max_outage_ms,omitempty"`
@@ -127,6 +130,10 @@ func (c *Comparison) configuredSettings() (all []configuredSetting) {
 
 // HTML writes the comparison as one self-contained page.
 func (c *Comparison) HTML(w io.Writer) error {
+	commands := []layout.Fact{{Label: run.LabelRerun, Text: layout.RecordedCommand(c.Command)}}
+	for _, addition := range c.Additions {
+		commands = append(commands, layout.Fact{Label: "It was extended with", Text: layout.RecordedCommand(addition)})
+	}
 	return templates().ExecuteTemplate(w, "compare.html", map[string]any{
 		"Differences": c.differencesText(),
 		"Answer":      c.Answer, "AnswerWords": strings.Fields(c.Answer), "Criteria": c.criteria(false) + c.distanceText(),
@@ -134,7 +141,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 		"Map":        c.tradeoffMap(), "Footnotes": c.footnotes, "Eventual": c.eventualTable(),
 		"Picture": c.picture(), "Terms": c.terms(), "Configured": c.configuredSettings(),
 		"Table": c.table(), "Legend": c.legend(c.columns()), "Noise": c.noiseText(), "Timeouts": c.timeoutsText(), "Method": c.method(),
-		"Commands": []layout.Fact{{Label: run.LabelRerun, Text: layout.RecordedCommand(c.Command)}},
+		"Commands": commands,
 	})
 }
 

@@ -279,11 +279,11 @@ func TestKnownBugsStandBesideTheVerdict(t *testing.T) {
 
 func TestASlowSuccessIsShownAsSlowAndAFailureAsUnavailable(t *testing.T) {
 	slow := []string{
-		"1 partition fault 0% / 0% 0% / 0% available, but slow 100% / 100% 0% / 0%", "reads 0% (another 100% slow)", "reads 100% (100% slow)",
+		"0 s / 0 s 0 s / 0 s available, but slow 6 s / 6 s 0 s / 0 s", "reads 0% (another 100% slow)", "reads 100% (100% slow)",
 		"ssssss ssssss oooooo", "served writes on both sides", `<path class="delayed" d=`,
 	}
 	unavailable := []string{
-		"1 partition fault 100% / 100% 0% / 0%", "kv ...... ...... oooooo", "served one side at most",
+		"1 partition fault of 6 s 6 s / 6 s 0 s / 0 s", "kv ...... ...... oooooo", "served one side at most",
 	}
 	for name, c := range map[string]struct {
 		in           figure.Input

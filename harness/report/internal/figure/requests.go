@@ -216,6 +216,6 @@ var OutcomeLooks = map[impact.Outcome]outcomeLook{
 
 // The limits of the kinds of requests that an application's reports show. results.json has the rest.
 const (
-	MaxGridRequests   = 30
+	MaxGridRequests   = 100
 	MaxGridNameLength = 48
 )

@@ -39,6 +39,13 @@ const LabelWidth = 14
 // Line writes one line, without trailing spaces.
 func (p *Printer) Line(text string) { p.Out.WriteString(strings.TrimRight(text, " ") + "\n") }
 
+// Gap writes an empty line, unless the output is empty or ends with one.
+func (p *Printer) Gap() {
+	if p.Out.Len() > 0 && !bytes.HasSuffix(p.Out.Bytes(), []byte("\n\n")) {
+		p.Line("")
+	}
+}
+
 // Labelled writes a text beside a label. The text is wrapped and stays to the right of the label.
 func (p *Printer) Labelled(label, text string) {
 	head := "  " + p.Style.Dim(label) + strings.Repeat(" ", max(1, LabelWidth-2-len(label)))
@@ -183,8 +190,18 @@ type TextOptions struct {
 	Program string // how the user runs capsize; "" means as now: see [Program]
 	Page    string // where the report for browsers is, if there is one
 	// Runs is for one of many runs: what they showed together, and in a second line how this one was chosen. The report begins
-	// with it and the command that repeats this run.
+	// with it.
 	Runs string
+	// Seeds lists the seeds of the runs that had the outcome of this one.
+	Seeds []uint64
+	// RunName is how commands name the run; "" means by its directory.
+	RunName string
+	// IsTrusted means that the user trusts the run's plan, so that commands need no --allow-command.
+	IsTrusted bool
+	// Rerun is the command that runs the plan file again, without a seed. If it is "", the complete command of the results is used.
+	Rerun string
+	// Unplanned is the Compose file of an application whose requests capsize had to choose, or "".
+	Unplanned string
 	// Wording, if it is not nil, rewrites the advice, which otherwise names flags.
 	Wording Wording
 	// Naming is how capsize's command line names the settings in advice. Its type is not part of the API.

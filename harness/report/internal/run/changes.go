@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/aftermath"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 // Change says how a service differs after the fault of a finding.
@@ -44,6 +45,20 @@ func ChangesOf(in figure.Input) (changes []Change) {
 		changes = append(changes, change)
 	}
 	return changes
+}
+
+// Clue returns the best hint at the cause of a run's first finding in one sentence, or "".
+func Clue(in figure.Input) string {
+	for _, e := range in.Events {
+		if cause, found := strings.CutPrefix(e.Text, pacing.NotReadyAfterHeal); found && e.Kind == harness.Noticed {
+			return "the cluster was not ready after the faults: " + layout.Clean(cause, layout.MaxLineLength)
+		}
+	}
+	changes := ChangesOf(in)
+	if len(changes) == 0 {
+		return ""
+	}
+	return strings.TrimSpace(changes[0].Service + " " + changes[0].Clause + " " + changes[0].Quote)
 }
 
 func exitsClause(e *aftermath.Exits) string {
@@ -81,18 +96,22 @@ func (p *printer) changes(changes []Change) {
 		if c.Quote == "" {
 			continue
 		}
-		width := p.Width - layout.LabelWidth
-		lines := layout.Wrap(c.Quote, width)
-		if len(lines) > maxQuoteLines {
-			lines = append(lines[:maxQuoteLines-1], layout.Clip(strings.Join(lines[maxQuoteLines-1:], " "), width))
-		}
-		for _, line := range lines {
+		for _, line := range wrapWithin(c.Quote, p.Width-layout.LabelWidth, maxQuoteLines) {
 			p.Line(layout.Pad("", layout.LabelWidth) + p.Style.Fault(line))
 		}
 	}
 	if len(changes) > 0 {
 		p.Line("")
 	}
+}
+
+// wrapWithin wraps a text, and cuts it short after some lines.
+func wrapWithin(text string, width, maxLines int) []string {
+	lines := layout.Wrap(text, width)
+	if len(lines) > maxLines {
+		return append(lines[:maxLines-1], layout.Clip(strings.Join(lines[maxLines-1:], " "), width))
+	}
+	return lines
 }
 
 // withQuotedLines marks the lines of a page's log that the changes quote, and adds those that it lacks. The page opens its log at the first.

@@ -59,17 +59,14 @@ func availableText(r harness.Results) string {
 
 // ranText says which server ran and in which way, or returns "" if capsize brought it along.
 func ranText(info harness.RunInfo) string {
-	way := map[string]string{harness.NativeRuntime: "namespaces", harness.ContainerRuntime: "containers"}[info.Runtime]
-	if info.Runtime == harness.VirtualRuntime && len(info.Servers()) > 0 {
-		way = "simulation"
-		if info.Servers().AreSupervised() {
-			way = "supervised simulation"
-		}
+	way := map[string]string{harness.NativeRuntime: ", native", harness.ContainerRuntime: " in containers"}[info.Runtime]
+	if info.Runtime == harness.VirtualRuntime {
+		way = " in simulation"
 	}
 	if way == "" || len(info.Nodes) == 0 {
 		return ""
 	}
-	parts := []string{serverText(info), info.Versions["program"], nodesText(info) + " in " + way}
+	parts := []string{serverText(info), info.Versions["program"], nodesText(info) + way}
 	return layout.Clean(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", "), layout.MaxLineLength)
 }
 

@@ -55,12 +55,12 @@ func TestBriefNamesTheRequirementsThatWereNotMet(t *testing.T) {
 func TestTheTestedLineNamesTheServiceBeforeItsDatastore(t *testing.T) {
 	info := harness.RunInfo{Target: "shop", Runtime: harness.NativeRuntime, Nodes: []string{"db", "app"},
 		Versions: map[string]string{"server": "etcd 3.6.4"}}
-	if got, want := ranText(info), "etcd 3.6.4, 2 nodes in namespaces"; got != want {
+	if got, want := ranText(info), "etcd 3.6.4, 2 nodes, native"; got != want {
 		t.Errorf("without roles: %q, want %q", got, want)
 	}
 
 	info.Roles = harness.Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: []string{"app"}, ServesClients: true}}
-	if got, want := ranText(info), "shop with etcd 3.6.4, 2 nodes (1 db, 1 app) in namespaces"; got != want {
+	if got, want := ranText(info), "shop with etcd 3.6.4, 2 nodes (1 db, 1 app), native"; got != want {
 		t.Errorf("with roles: %q, want %q", got, want)
 	}
 }

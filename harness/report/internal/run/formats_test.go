@@ -66,8 +66,12 @@ func TestForeignHistory(t *testing.T) {
 	in.Results.Notes = []string{"guessed the model cas-register."}
 	all := renderAll(t, in)
 	for name, text := range all {
-		if !strings.Contains(text, "capsize check store/latest/history.edn") {
-			t.Errorf("%s does not say how to check the file again", name)
+		command := "capsize check store/latest/history.edn"
+		if name == "text" { // the first screen has only the next step
+			command = "capsize explain store/latest/history.edn"
+		}
+		if !strings.Contains(text, command) {
+			t.Errorf("%s does not say: %s", name, command)
 		}
 		if name != "junit" && name != "markdown" && !strings.Contains(text, "uessed the model cas-register") {
 			t.Errorf("%s does not say what was guessed", name)

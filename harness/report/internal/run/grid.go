@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/order"
 )
 
 // maxGridRows is the most rows of a grid. results.json has the rest.
@@ -49,6 +51,42 @@ func spreadOf(r harness.Results) *grid {
 		return nil
 	}
 	return g
+}
+
+// withWorstRequests returns the grid with at most some columns, in their order. It prefers those that show a bug, and then those with an
+// outage. A limit of 0 keeps all.
+func (g *grid) withWorstRequests(limit int) *grid {
+	if limit == 0 || len(g.Requests) <= limit {
+		return g
+	}
+	has := func(column int, matches func(impact.Cell) bool) bool {
+		return slices.ContainsFunc(g.Rows, func(row impact.Row) bool { return matches(row.Cells[column]) })
+	}
+	isOutage := func(c impact.Cell) bool { return c.Outcome.IsOutage() }
+	columns := make([]int, len(g.Requests))
+	for i := range columns {
+		columns[i] = i
+	}
+	slices.SortStableFunc(columns, func(a, b int) int {
+		return cmp.Or(order.TrueFirst(has(a, isAlarming), has(b, isAlarming)), order.TrueFirst(has(a, isOutage), has(b, isOutage)))
+	})
+	columns = columns[:limit]
+	slices.Sort(columns)
+
+	narrow := *g
+	narrow.Requests = elementsAt(g.Requests, columns)
+	narrow.Rows = slices.Clone(g.Rows)
+	for i, row := range narrow.Rows {
+		narrow.Rows[i].Cells = elementsAt(row.Cells, columns)
+	}
+	return &narrow
+}
+
+func elementsAt[T any](list []T, indexes []int) (elements []T) {
+	for _, i := range indexes {
+		elements = append(elements, list[i])
+	}
+	return elements
 }
 
 func gridNames(names []string) (cleaned []string) {

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,29 +10,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
-
-// applicationText returns the most detailed report of an application that has fewer lines than the screen. The grid always stays.
-func applicationText(in figure.Input, changes []Change, options layout.TextOptions, screen int) (text []byte) {
-	layouts := []textLayout{{faults: maxTextFaults}, {faults: 1}}
-	if r := in.Results; len(r.Findings) > 0 && !figure.IsOutageFinding(r.Findings[0]) { // the grid does not show what went wrong
-		layouts = append(layouts, textLayout{faults: 1, rowPerService: true})
-	}
-	layouts = append(layouts, textLayout{noTimeline: true}, textLayout{noTimeline: true, rowPerService: true})
-
-	for i := range layouts {
-		layouts[i].changed = changes
-	}
-	layouts = append(layouts, textLayout{noTimeline: true, rowPerService: true, changed: changes[:min(len(changes), 1)]})
-
-	for _, limits := range layouts {
-		text = renderText(in, options, limits)
-		if bytes.Count(text, []byte("\n")) < screen {
-			break
-		}
-	}
-	return text
-}
 
 // textColumn is a column of the grid in a terminal. Its first text is the heading.
 type textColumn struct {
@@ -79,13 +57,14 @@ var gridForms = []gridForm{
 }
 
 // grid writes the grid in the widest form that fits. Kinds of fault with the same effect share a row.
-func (p *printer) grid(g *grid) {
+func (p *printer) grid(whole *grid) {
+	g := whole.withWorstRequests(p.requests)
 	rows := impact.Merge(g.Rows, looksAlike)
 	if p.rowPerService {
 		rows = impact.Merge(g.Rows, impact.Row.HasSameServices)
 	}
-	omitted := max(len(rows)-maxTextRows, 0)
-	for i := len(rows) - 1; i >= 0 && len(rows) > maxTextRows; i-- {
+	omitted := max(len(rows)-p.rows, 0)
+	for i := len(rows) - 1; i >= 0 && len(rows) > p.rows; i-- {
 		if !slices.ContainsFunc(rows[i].Cells, isAlarming) {
 			rows = slices.Delete(rows, i, i+1)
 		}
@@ -97,9 +76,16 @@ func (p *printer) grid(g *grid) {
 			break
 		}
 	}
-	p.gridTable(g, rows[:min(len(rows), maxTextRows)], form)
+	p.gridTable(g, rows[:min(len(rows), p.rows)], form)
+	var more []string
 	if omitted > 0 {
-		p.Line("  " + p.Style.Dim("… "+harness.Counted(omitted, "more row")+" in the HTML report"))
+		more = append(more, harness.Counted(omitted, "more row"))
+	}
+	if n := len(whole.Requests) - len(g.Requests); n > 0 {
+		more = append(more, harness.Counted(n, "more request"))
+	}
+	if len(more) > 0 {
+		p.Line("  " + p.Style.Dim("… "+prose.And(more)+" in the HTML report"))
 	}
 	p.gridLegend(g, rows, form)
 	p.Line("")

@@ -57,22 +57,17 @@ func TestTimelineNamesLeaders(t *testing.T) {
 	}
 }
 
-// TestLeaderRowsYieldToTheScreen lengthens the output line by line. If it fits without leaders, it must fit with them.
+// TestLeaderRowsYieldToTheScreen lengthens the output line by line. The leaders must make room, the most important one last.
 func TestLeaderRowsYieldToTheScreen(t *testing.T) {
 	counts := map[int]bool{} // of rows that say "was leader"
 	for words := 0; words < 200; words += 8 {
 		in := reporttest.Violation(400)
-		in.Results.Findings[0].Summary += strings.Repeat(" long", words/2)
-		in.Results.Repro += strings.Repeat(" --flag", words/2)
-		in.Events = nil
-		if strings.Count(textOf(t, in, layout.TextOptions{}), "\n") >= layout.ScreenLines {
-			break
-		}
+		in.Results.Notes = []string{strings.Repeat(" long", words/2)}[:min(words, 1)]
 
 		in.Events = []harness.Event{reporttest.Election("n3", 2, 0), reporttest.Election("n5", 3, 11_100), reporttest.Election("n2", 4, 11_200), reporttest.Election("n1", 5, 11_700)}
 		text := textOf(t, in, layout.TextOptions{})
 		rows := strings.Count(text, "was leader")
-		if strings.Count(text, "\n") >= layout.ScreenLines || rows > 0 && !strings.Contains(text, "n3 was leader") {
+		if strings.Count(text, "\n") > maxScreenLines || rows > 0 && !strings.Contains(text, "n3 was leader") {
 			t.Fatalf("the output is too long, or lacks the most important leader:\n%s", text)
 		}
 		counts[rows] = true

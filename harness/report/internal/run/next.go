@@ -22,6 +22,9 @@ type step struct {
 	Text    string
 	Command string      // as it is stored
 	advice  remedy.Text // the parts of Text, or of the advice in it
+
+	isSentence bool // Text is ready to print; otherwise it is a clause
+	isObvious  bool // the command can do without Text
 }
 
 // stepf returns a step that may name settings.
@@ -34,11 +37,14 @@ func stepf(format string, args ...any) step {
 const DiskFull = "no space left on the disk, so the history ends early"
 
 // nextSteps returns what to change in the system under test, and then in the test.
-func nextSteps(in figure.Input) (steps []step) {
-	for _, change := range in.Results.Changes {
+func nextSteps(in figure.Input) []step { return append(settingSteps(in.Results), verdictSteps(in)...) }
+
+// settingSteps names the settings of the system under test that can cause what the run has found.
+func settingSteps(r harness.Results) (steps []step) {
+	for _, change := range r.Changes {
 		steps = append(steps, step{Text: layout.Clean(change, layout.MaxSentenceLength)})
 	}
-	return append(steps, verdictSteps(in)...)
+	return steps
 }
 
 // verdictSteps returns suggestions that follow from the verdict.
@@ -199,7 +205,7 @@ func commands(in figure.Input) []layout.Fact {
 	if len(in.Results.Findings)+len(in.Results.Unconfirmed) > 0 {
 		list = append(list, layout.Fact{Label: "explain", Text: recheckCommand(in, "explain")})
 	}
-	if len(in.Results.Findings) > 0 && canInvestigate(in) {
+	if len(in.Results.Findings) > 0 && canInvestigate(in) || canSimulate(in) {
 		list = append(list, layout.Fact{Label: "why", Text: whyCommand(in).String()})
 	}
 	check := recheckCommand(in, "check")

@@ -1,9 +1,7 @@
 package run
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -11,122 +9,50 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
-	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // printer writes the reports of one run for the terminal.
 type printer struct {
 	*layout.Printer
 	textLayout
-	drawn       int // see figure.Draw
-	leaderLines int // written so far; they do not displace the table of unavailability
-}
-
-// textLayout says what a report leaves out to fit on a screen.
-type textLayout struct {
-	faults        int // the most faults in a timeline; 0 means all
-	leaders       int // see figure.LeaderRows
-	noTimeline    bool
-	changed       []Change
-	rowPerService bool // the grid has only the worst of each service's faults
+	drawn     int  // see figure.Draw
+	isTrusted bool // see layout.TextOptions
 }
 
 func newPrinter(options layout.TextOptions) *printer {
-	return &printer{Printer: layout.NewPrinter(options), textLayout: textLayout{leaders: figure.MaxExampleLeaders}, drawn: figure.MaxDrawnOps}
+	return &printer{
+		Printer: layout.NewPrinter(options), textLayout: textLayout{leaders: figure.MaxExampleLeaders},
+		drawn: figure.MaxDrawnOps, isTrusted: options.IsTrusted,
+	}
 }
 
-// Text writes the result for the terminal: the verdict, what happened, and what to type next. It fits on a screen of 24
+// Text writes the result for the terminal: the verdict, the evidence, what was tested, and the next step. It fits on a screen of 24
 // lines, unless options.Full asks for all facts. No line is wider than options.Width, except for a single long word of a
 // command or path, which must stay whole to be pasted.
 func Text(w io.Writer, in figure.Input, options layout.TextOptions) error {
-	screen := layout.ScreenLines
-	if options.Runs != "" {
-		screen-- // the caller lists the seeds below
-	}
-	simulate := newPrinter(options)
-	if canSimulate(in) && !options.Full && options.Runs == "" {
-		simulate.Pasteable("simulate", simulate.Command(simulateCommand(in).String()))
-		screen -= bytes.Count(simulate.Out.Bytes(), []byte("\n"))
-	}
-	text := fittedText(withoutSoleLeaders(in), options, screen)
+	in = withoutSoleLeaders(in)
+	in.Folder = cmp.Or(options.RunName, in.Folder)
 	if !options.Full {
-		text = withWhyCommand(text, in, options, screen)
+		_, err := w.Write(firstScreen(in, options))
+		return err
 	}
-	_, err := w.Write(append(text, simulate.Out.Bytes()...))
+
+	p := newPrinter(options)
+	p.changed = ChangesOf(in)
+	p.result(in, options.Runs)
+	p.counterexample(in)
+	p.full(in)
+	_, err := w.Write(p.Out.Bytes())
 	return err
 }
 
-// fittedText returns the report with as much detail as fits on the screen.
-func fittedText(in figure.Input, options layout.TextOptions, screen int) []byte {
-	changes := ChangesOf(in)
-	if !options.Full {
-		changes = changes[:min(len(changes), maxTextChanges)]
+// Command returns a stored command as this user would type it.
+func (p *printer) Command(stored string) string {
+	if c, isOurs := cmdline.Parse(stored); isOurs && p.isTrusted {
+		stored = c.Without(cmdline.AllowFlag).String()
 	}
-	if figure.IsApplication(in.Results) && !options.Full {
-		return applicationText(in, changes, options, screen)
-	}
-	whole := textLayout{faults: maxTextFaults, leaders: figure.MaxExampleLeaders, changed: changes}
-	text := renderText(in, options, whole)
-	tooLong := func() bool { return !options.Full && bytes.Count(text, []byte("\n")) >= screen }
-
-	// The descriptions of parameters go first, then all leaders but one, then faults, and only then the last leader.
-	if tooLong() {
-		in.Info.TuningDocs = nil
-		text = renderText(in, options, whole)
-	}
-	for leaders := 1; leaders >= 0; leaders-- {
-		for faults := maxTextFaults; faults > 0 && tooLong(); faults-- {
-			text = renderText(in, options, textLayout{faults: faults, leaders: leaders, changed: changes[:min(len(changes), 1)]})
-		}
-	}
-	return text
-}
-
-// withWhyCommand appends the command that explains a simulated violation, if the screen has room for it.
-func withWhyCommand(text []byte, in figure.Input, options layout.TextOptions, screen int) []byte {
-	if in.Results.Verdict != harness.Invalid || !canInvestigate(in) {
-		return text
-	}
-	p := newPrinter(options)
-	p.Pasteable("why", p.Command(whyCommand(in).String()))
-	if longer := slices.Concat(text, p.Out.Bytes()); bytes.Count(longer, []byte("\n")) < screen {
-		return longer
-	}
-	return text
-}
-
-// renderText returns the output of [Text]. The limits apply unless options.Full is set.
-func renderText(in figure.Input, options layout.TextOptions, limits textLayout) []byte {
-	p := newPrinter(options)
-	below := 1 // commands at the end
-	if options.Runs == "" {
-		summary := summaryLine(in)
-		if in.Results.Verdict == harness.Unknown { // the reason may end with advice
-			summary = p.Reword(summary, in.Results.AdviceParts...)
-		}
-		p.verdict(in.Results, summary)
-	} else {
-		p.runs(in, options.Runs)
-		below = 0
-	}
-	if options.Full {
-		p.changed = limits.changed
-		p.counterexample(in)
-		p.full(in)
-	} else {
-		p.drawn = figure.MaxTextOps
-		p.textLayout = limits
-		p.trouble(in.Results)
-		p.counterexample(in)
-		above := p.Out.Len()
-		p.silence(in.Results)
-		p.ending(in, below)
-		if len(in.Results.Findings) > 0 && !figure.IsApplication(in.Results) && bytes.Count(p.Out.Bytes(), []byte("\n")) > maxTextLines+p.leaderLines {
-			p.Out.Truncate(above) // the page has the table
-			p.ending(in, below)
-		}
-	}
-	return p.Out.Bytes()
+	return p.Printer.Command(stored)
 }
 
 // fullText is everything that [Text] can say, for CI services.
@@ -140,7 +66,6 @@ func fullText(in figure.Input) string {
 const (
 	maxTextRows   = 12
 	maxTextKinds  = 4
-	maxTextLines  = 20
 	maxTextFaults = 4
 )
 
@@ -148,23 +73,33 @@ const (
 func (p *printer) verdict(r harness.Results, summary string) {
 	o := layout.OutcomeOf(r)
 	head := o.Glyph + " " + o.Word
-	p.Paragraph(p.Style.Verdict(o)(head)+"  ", layout.Width(head)+2, p.Style.Bold, summary)
+	indent := layout.Width(head) + 2
+	if p.headline > 0 && r.Verdict != harness.Unknown { // whose reason may end with advice
+		summary = strings.Join(wrapWithin(summary, p.Width-indent, p.headline), " ")
+	}
+	p.Paragraph(p.Style.Verdict(o)(head)+"  ", indent, p.Style.Bold, summary)
 	if outage := longOutageText(r); outage != "" {
 		p.Paragraph(p.Style.Fault("△")+" ", 2, p.Style.Plain, outage)
 	}
 	p.Line("")
 }
 
-// runs writes what many runs showed together, and how to repeat the one that follows.
-func (p *printer) runs(in figure.Input, text string) {
-	together, which, _ := strings.Cut(text, "\n")
-	p.verdict(in.Results, layout.Clean(together, layout.MaxSentenceLength))
-	p.Paragraph("  ", 2, p.Style.Plain, layout.Clean(which, layout.MaxSentenceLength))
-	if again := in.Results.Repro; again != "" {
-		p.Pasteable("", p.Command(again))
+// result writes the verdict of the run. For one of many runs, it first writes what they showed together: see layout.TextOptions.
+func (p *printer) result(in figure.Input, runs string) {
+	r := in.Results
+	if runs == "" {
+		summary := summaryLine(in)
+		if r.Verdict == harness.Unknown { // the reason may end with advice
+			summary = p.Reword(summary, r.AdviceParts...)
+		}
+		p.verdict(r, summary)
+		return
 	}
-	p.Line("")
-	p.Paragraph("  ", 2, p.Style.Bold, layout.UpperFirst(Brief(in.Results))+".")
+
+	together, which, _ := strings.Cut(runs, "\n")
+	p.verdict(r, layout.Clean(together, layout.MaxSentenceLength))
+	p.Paragraph("  ", 2, p.Style.Plain, layout.Clean(which, layout.MaxSentenceLength))
+	p.Paragraph("  ", 2, p.Style.Bold, layout.UpperFirst(Brief(r))+".")
 }
 
 // trouble writes why the run itself failed: the last lines of the error.
@@ -233,7 +168,7 @@ func (p *printer) counterexample(in figure.Input) {
 	if len(r.Findings) == 0 {
 		return
 	}
-	f, start := r.Findings[0], p.Out.Len()
+	f := r.Findings[0]
 	if text := findingHeadline(f, r.Phrases); text != layout.UpperFirst(layout.Sentence(f.Summary)) {
 		if leader := leaderText(f); leader != "" {
 			text += ". " + leader
@@ -245,11 +180,8 @@ func (p *printer) counterexample(in figure.Input) {
 	if !p.noTimeline || len(f.Ops) == 0 {
 		p.drawing(f, r, figure.LeadershipsOf(in.Events, in.Info.Roles))
 	}
-	if text := exampleText(f, r.Phrases); text != "" {
+	if text := exampleText(f, r.Phrases); text != "" && !p.noExplanation {
 		p.Paragraph("  ", 2, p.Style.Plain, text+".")
-		if !figure.IsApplication(r) { // the grid needs the room
-			p.Line("")
-		}
 	}
 	isObvious := p.noTimeline && f.Guarantee == harness.Recovers
 	if text := judgement(r); text != "" && !isObvious {
@@ -261,12 +193,13 @@ func (p *printer) counterexample(in figure.Input) {
 	if text := upgradeText(r); text != "" && !showsWholeUpgrade(f, r) {
 		p.Paragraph("  ", 2, p.Style.Plain, "Upgrade "+text+".")
 	}
+	if p.noTuningDocs {
+		in.Info.TuningDocs = nil
+	}
 	if text := tuningText(in.Info); text != "" {
 		p.Paragraph("  ", 2, p.Style.Plain, text+".")
 	}
-	if p.Out.Len() > start && !bytes.HasSuffix(p.Out.Bytes(), []byte("\n\n")) {
-		p.Line("")
-	}
+	p.Gap()
 	p.sites(r)
 }
 
@@ -315,9 +248,6 @@ func (p *printer) drawing(f harness.Finding, r harness.Results, leaders []figure
 	}
 
 	rows := figure.LeaderRows(f, r.Faults, leaders, p.leaders)
-	if figure.CycleOf(f) == nil {
-		p.leaderLines = len(rows)
-	}
 	text := figure.Draw(f, r, rows, p.Width-6, p.drawn, p.Style)
 	if text == "" {
 		return
@@ -339,122 +269,49 @@ func (p *printer) full(in figure.Input) {
 	p.invariants(in.Results)
 	p.outages(in)
 	p.Line("")
-	p.ending(in, allCommands)
+	p.warnings(in.Results)
+	for _, s := range slices.Concat(nextSteps(in), p.notes(in.Results, in.Results.Notes)) {
+		p.remark(s)
+	}
+	p.page()
+	for _, c := range commands(in) {
+		p.Pasteable(c.Label, p.Command(c.Text))
+	}
 	p.Exit(layout.OutcomeOf(in.Results))
 }
 
-// unavailableRow is a row of the tables of unavailability.
-func unavailableRow(name, hit, others string) string {
-	return "  " + layout.Pad(name, 28) + layout.PadLeft(hit, 16) + layout.PadLeft(others, 14)
-}
-
-var unavailableHead = unavailableRow("unavailable (reads / writes)", "affected nodes", "other nodes")
-
-// slowRow follows a row of a table of unavailability if the nodes were also slow.
-func (p *printer) slowRow(hit, others unserved) {
-	if hit.wasSlow() || others.wasSlow() {
-		p.Line(unavailableRow("    available, but slow", hit.slow.pair(), others.slow.pair()))
-	}
-}
-
-// silence writes for how much of each kind of fault the nodes served no reads, and no writes. An application has its grid instead.
-func (p *printer) silence(r harness.Results) {
-	if g := spreadOf(r); g != nil {
-		p.grid(g)
-		return
-	}
-	kinds, names := map[string][]harness.FaultResult{}, []string{}
-	for _, f := range figure.InjectedFaults(r.Faults) {
-		name := layout.Clean(faultname.Kind(f.Fault), 30)
-		if kinds[name] == nil {
-			names = append(names, name)
-		}
-		kinds[name] = append(kinds[name], f)
-	}
-	rows := 0
-	for _, name := range names {
-		hit, others := unservedDuring(HitSide, kinds[name]...), unservedDuring(OtherSide, kinds[name]...)
-		if !hit.wasTried() && !others.wasTried() {
-			continue
-		}
-		rows++
-		if rows == 1 {
-			p.Line(p.Style.Dim(unavailableHead))
-		}
-		if rows > maxTextKinds {
-			p.Line("    " + p.Style.Dim("…"))
-			break
-		}
-		p.Line(unavailableRow("  "+harness.Counted(len(kinds[name]), name+" fault"), hit.down.pair(), others.down.pair()))
-		p.slowRow(hit, others)
-	}
-	if r.Ops.Aborted > 0 {
-		p.Paragraph("  ", 2, p.Style.Plain, r.Ops.AbortedText()+".")
-	}
-	if rows+r.Ops.Aborted > 0 {
-		p.Line("")
-	}
-}
-
-// outages writes the availability during each fault.
-func (p *printer) outages(in figure.Input) {
-	if g := spreadOf(in.Results); g != nil {
-		p.fullGrid(g)
-		return
-	}
-	const recoveryWidth = 14
-	struck := figure.InjectedFaults(in.Results.Faults)
-	for i, f := range struck {
-		if i == 0 {
-			p.Line("")
-			p.Line(unavailableHead + layout.PadLeft("recovery", recoveryWidth))
-		}
-		if i == maxTextRows {
-			p.Line("  " + p.Style.Dim(fmt.Sprintf("… %s in the HTML report", harness.Counted(len(struck)-i, "more fault"))))
-			return
-		}
-		name := fmt.Sprintf("#%d %s", f.ID, layout.Clean(faultname.WithoutSites(f.Fault), 28))
-		hit, others := unservedDuring(HitSide, f), unservedDuring(OtherSide, f)
-		row := unavailableRow(name, hit.down.pair(), others.down.pair())
-		p.Line(row + layout.PadLeft(recoveryText(f.Recovery), recoveryWidth))
-		p.slowRow(hit, others)
-	}
-}
-
-// allCommands is how many commands there can be at the end.
-const allCommands = 4
-
-// ending writes the next steps, the notes, the path of the report, and some commands.
-func (p *printer) ending(in figure.Input, most int) {
-	r := in.Results
+// warnings writes the known bugs that the findings match, and the operations that were left out.
+func (p *printer) warnings(r harness.Results) {
 	for _, note := range knownBugsOf(r) {
 		p.KnownBug("  ", note)
 	}
 	p.omissions(r)
-	for _, step := range nextSteps(in) {
-		p.Paragraph("  ", 2, p.Style.Plain, layout.UpperFirst(p.Reword(step.Text, step.advice))+".")
-		if step.Command != "" {
-			p.Pasteable("", p.Command(step.Command))
-		}
-	}
-	for _, note := range r.Notes {
+}
+
+// notes returns some notes of the results as remarks.
+func (p *printer) notes(r harness.Results, notes []string) (remarks []step) {
+	for _, note := range notes {
 		if !inReason(r, note) {
-			p.Paragraph("  ", 2, p.Style.Plain, p.Reword(noteSentence(r, note), r.AdviceParts...))
+			remarks = append(remarks, step{Text: p.Reword(noteSentence(r, note), r.AdviceParts...), isSentence: true})
 		}
 	}
-	if most < allCommands {
-		p.invariantSummary(r)
+	return remarks
+}
+
+// remark writes a step as a sentence, and its command below it.
+func (p *printer) remark(s step) {
+	text := s.Text
+	if !s.isSentence {
+		text = layout.UpperFirst(p.Reword(text, s.advice)) + "."
 	}
-	if ran := ranText(in.Info); ran != "" && most < allCommands { // the full text has it above
-		p.Labelled("tested", ran)
+	p.Paragraph("  ", 2, p.Style.Plain, text)
+	if s.Command != "" {
+		p.Pasteable("", p.Command(s.Command))
 	}
+}
+
+func (p *printer) page() {
 	if p.Page != "" {
 		p.Pasteable("report", layout.Clean(layout.Quoted(p.Page), 300))
-	}
-	list := commands(in)
-	for i, c := range list {
-		if i < most || c.Label == labelControl && most > 0 {
-			p.Pasteable(c.Label, p.Command(c.Text))
-		}
 	}
 }

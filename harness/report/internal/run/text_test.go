@@ -68,7 +68,7 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		lines       int
 		short, full []string
 	}{
-		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "unavailable (reads / writes)"},
+		"valid": {12, []string{"✓ VALID", "raft: no anomalies in 400 operations under 3 faults", "(reads / writes)"},
 			[]string{"linearizable: valid (400 operations on", "a fault took effect (3 faults took effect)", "exit        0"}},
 		"violation": {22, []string{"✗ VIOLATION", "3 of 2311 reads were stale", "n5 returned 12 for r7, but 310 ms later n3 returned 9 for r7.",
 			"n3 was partitioned from n1, n2, n4, n5", "This violates the linearizable guarantee, which raft/local-reads promises."},
@@ -83,7 +83,8 @@ func TestTextSaysWhatARunMustSay(t *testing.T) {
 		if n := strings.Count(short, "\n"); n > c.lines {
 			t.Errorf("%s has %d lines:\n%s", name, n, short)
 		}
-		common := []string{in.Folder + "/report.html", "rerun       capsize run raft"}
+		common := []string{in.Folder + "/report.html"}
+		c.full = append(c.full, "rerun       capsize run raft")
 		for text, wants := range map[string][]string{short: append(common, c.short...), full: append(append(common, c.short...), c.full...)} {
 			joined := strings.Join(strings.Fields(text), " ")
 			for _, want := range wants {
@@ -118,9 +119,9 @@ func TestPastedCommandsStayWhole(t *testing.T) {
 	in.Results.Repro = "capsize run raft/local-reads --nemesis " + strings.Repeat("partition:majorities-ring,", 9) +
 		"kill:one --workload register --seed 8821 --out /a/folder/with/" + strings.Repeat("long-", 20) + "name"
 	for _, width := range []int{60, 80, 120} {
-		text := textOf(t, in, layout.TextOptions{Width: width})
-		_, after, _ := strings.Cut(text, "  rerun")
-		command := after
+		text := textOf(t, in, layout.TextOptions{Width: width, Full: true})
+		_, command, _ := strings.Cut(text, "  rerun")
+		command, _, _ = strings.Cut(command, "\n  check")
 		command = strings.ReplaceAll(command, "\\\n", " ")
 		if got := strings.Join(strings.Fields(command), " "); got != in.Results.Repro {
 			t.Errorf("width %d: the command became\n%s", width, got)
@@ -170,14 +171,12 @@ func TestAdviceFollowsTheKindOfError(t *testing.T) {
 	}
 }
 
-// TestTextOfManyRuns checks that what many runs showed comes first, with the command that repeats the one that follows.
+// TestTextOfManyRuns checks that what many runs showed comes first, and that their seeds follow what was tested.
 func TestTextOfManyRuns(t *testing.T) {
-	text := textOf(t, reporttest.EveryVerdict(400)["violation"], layout.TextOptions{Runs: "6 of 137 runs\nThe first of them:"})
-	if !strings.HasPrefix(text, "✗ VIOLATION  6 of 137 runs\n\n  The first of them:\n    capsize run raft ") {
-		t.Errorf("it begins with something else:\n%s", text)
-	}
-	if n := strings.Count(text, "capsize run"); n != 1 {
-		t.Errorf("the command is there %d times:\n%s", n, text)
+	options := layout.TextOptions{Runs: "6 of 137 runs\nThe first of them:", Seeds: []uint64{3, 17}}
+	text := textOf(t, reporttest.EveryVerdict(400)["violation"], options)
+	if !strings.HasPrefix(text, "✗ VIOLATION  6 of 137 runs\n\n  The first of them:\n") || !strings.Contains(text, "\n  seeds       3 17\n") {
+		t.Error(text)
 	}
 	if !strings.Contains(text, "3 of 2311 reads were stale") || strings.Count(text, "\n") > 24 {
 		t.Errorf("the run is missing, or there is too much:\n%s", text)
@@ -186,14 +185,14 @@ func TestTextOfManyRuns(t *testing.T) {
 
 // TestSilenceOfReadsAndWrites: a side that was cut off may go on answering reads, and one that was sent none has no figure.
 func TestSilenceOfReadsAndWrites(t *testing.T) {
-	for want, reads := range map[string]*float64{"0% / 90%": new(1.0), "– / 90%": nil} {
+	for want, reads := range map[string]*float64{"0 s / 3.6 s": new(1.0), "– / 3.6 s": nil} {
 		served := harness.Served{Reads: harness.Sides{Hit: reads, Others: new(1.0)}, Writes: harness.Sides{Hit: new(0.1), Others: new(0.75)}}
-		fault := harness.FaultResult{Fault: "partition:one", State: "healed", TookEffect: true, EndMS: new(1000.0), Served: served}
+		fault := harness.FaultResult{Fault: "partition:one", State: "healed", TookEffect: true, EndMS: new(4000.0), Served: served}
 		p := newPrinter(layout.TextOptions{})
 		p.silence(harness.Results{Faults: []harness.FaultResult{fault}})
 
 		_, row, _ := strings.Cut(p.Out.String(), "\n")
-		if got := strings.Join(strings.Fields(row), " "); got != "1 partition fault "+want+" 0% / 25%" {
+		if got := strings.Join(strings.Fields(row), " "); got != "1 partition fault of 4 s "+want+" 0 s / 1 s" {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -385,3 +385,15 @@ func TestABoundThatSaysNothingIsLeftOut(t *testing.T) {
 		}
 	}
 }
+
+func TestANewFailureComesWithItsClue(t *testing.T) {
+	n := reporttest.Night("")
+	n.New[0].Clue = "worker exited at 3 s"
+	terminal := func(w io.Writer, n nights.Night) error { return NightText(w, n, "nightly.html", layout.TextOptions{}) }
+	for _, render := range []func(io.Writer, nights.Night) error{terminal, NightHTML, NightMarkdown} {
+		var text strings.Builder
+		if err := render(&text, n); err != nil || !strings.Contains(text.String(), "worker exited at 3 s") {
+			t.Errorf("%v:\n%s", err, text.String())
+		}
+	}
+}

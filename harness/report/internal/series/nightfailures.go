@@ -27,6 +27,7 @@ type failureRow struct {
 	Target   string
 	What     string // in the example: 204 of 612 acknowledged writes were lost
 	Example  string // of a cause of unknown verdicts: "seed 7: the replicas disagreed"
+	Clue     string // at the cause of the example, as a sentence
 	Kind     string // the identity
 	Often    string // 2 of 10 runs under kill:all
 	Seed     uint64 // of the example
@@ -131,6 +132,9 @@ func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 	r.isKnown = isUsual && !isWeak
 	if isUsual && isWeak {
 		r.Mark = "Too weak"
+	}
+	if f.Clue != "" && f.With == "" {
+		r.Clue = fmt.Sprintf("With seed %d, %s.", f.Seed, strings.TrimSuffix(layout.Sentence(f.Clue), "."))
 	}
 	if f.Cause != "" && f.With == "" {
 		r.Example = fmt.Sprintf("seed %d: %s", f.Seed, r.What)

@@ -127,6 +127,9 @@ func printFailure(p *layout.Printer, r failureRow, isWorst bool) {
 	if r.Example != "" {
 		p.Paragraph(indent, len(indent), p.Style.Plain, "For example, "+r.Example+".")
 	}
+	if r.Clue != "" && r.isNews {
+		p.Paragraph(indent, len(indent), p.Style.Plain, r.Clue)
+	}
 	for _, sign := range r.Signs {
 		if sign.Runs != "" {
 			p.Paragraph(indent, len(indent), p.Style.Plain, sign.Text())
@@ -185,6 +188,9 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 	for _, card := range p.News {
 		m.Heading(layout.EscapeMarkdown(card.Mark + " in " + card.Target))
 		m.Block(layout.EscapeMarkdown(layout.UpperFirst(card.What) + ". " + card.Since + "."))
+		if card.Clue != "" {
+			m.Block(layout.EscapeMarkdown(card.Clue))
+		}
 		writeFailures(&m, append([]failureRow{card.failureRow}, card.Others...))
 		m.Fence(card.Command)
 		if card.Commits != "" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/internal/impact"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
@@ -43,6 +44,7 @@ type Runs struct {
 	ops    int
 	faults []harness.FaultResult
 	places harness.Places
+	spread *harness.FailureSpread // the worst cells of all runs of an application
 
 	leftOut harness.Omissions // by any of the runs
 
@@ -89,6 +91,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 			r.places = harness.Places{}
 		}
 		r.places.Add(run.Results)
+		r.addSpread(run.Results.Spread)
 		r.addUnsimulated(run)
 		r.threads = cmp.Or(r.threads, run.Results.Threads)
 		if isPartlyUpgraded(run.Results) {
@@ -109,6 +112,16 @@ func (r *Runs) Add(run Run) (needless Run) {
 	}
 	needless, k.Run = k.Run, run
 	return needless
+}
+
+func (r *Runs) addSpread(spread *harness.FailureSpread) {
+	switch {
+	case spread == nil:
+	case r.spread == nil:
+		r.spread = spread
+	default:
+		r.spread = new(harness.FailureSpread(impact.Grid(*r.spread).Join(impact.Grid(*spread))))
+	}
 }
 
 func isPartlyUpgraded(r harness.Results) bool { return len(run.NotUpgraded(r)) > 0 }
@@ -210,6 +223,7 @@ func (r *Runs) Together() harness.Results {
 	res := harness.Results{Target: harness.Counted(r.tally.Total(), "run") + " of " + r.Target, Verdict: harness.Valid, Faults: r.faults}
 	res.Ops.Total = r.ops
 	res.LeftOut = r.leftOut
+	res.Spread = r.spread
 	if len(figure.InjectedFaults(r.faults)) == 0 {
 		res.Notes = append(res.Notes, "no faults were injected, so these runs say little about how the system handles failures")
 	}

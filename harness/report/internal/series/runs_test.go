@@ -176,3 +176,20 @@ func TestALongOutageNamesTheOperationsThatStopped(t *testing.T) {
 		t.Errorf("the page lacks %q", says)
 	}
 }
+
+func TestRunsOfAnApplicationHaveTheWorstOfTheirGrids(t *testing.T) {
+	calm := reporttest.Shop("")
+	calm.Rules = nil
+	var all Runs
+	for seed, rec := range []harness.Recorded{calm.Record(t), reporttest.Shop("").Record(t), calm.Record(t)} {
+		all.Add(Run{Seed: uint64(seed), Results: reporttest.ShopInput(t, rec).Results})
+	}
+
+	var text strings.Builder
+	if err := run.Text(&text, figure.Input{Results: all.Together()}, layout.TextOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if got := text.String(); !strings.Contains(got, "failed service") || !strings.Contains(got, "■ hung") || strings.Contains(got, "affected nodes") {
+		t.Error(got)
+	}
+}
