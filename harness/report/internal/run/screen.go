@@ -74,6 +74,7 @@ func reductionsOf(in figure.Input) []func(*textLayout) {
 		func(l *textLayout) { l.noTimeline, l.noExplanation = true, isOutage },
 		func(l *textLayout) { l.rows = 3 },
 		func(l *textLayout) { l.remarks = 0 },
+		func(l *textLayout) { l.noAvailability = true }, // a grid without its last rows would mislead
 	}
 }
 
