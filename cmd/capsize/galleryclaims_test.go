@@ -49,8 +49,8 @@ type storedRow struct {
 }
 
 type storedRun struct {
-	Trial, Dir string
-	results    harness.Results
+	Trial, Dir, Skipped string
+	results             harness.Results
 }
 
 func readComparisonFile(t *testing.T, name string) (c storedComparison) {

@@ -40,6 +40,8 @@ type indexedComparison struct {
 	report.Comparison
 	Title string
 	Runs  []indexLink
+	// Pruned has the settings whose run at maximum load make-comparison has removed.
+	Pruned []string
 }
 
 // reopenComparison rebuilds a recorded comparison from a copy of its runs, and checks that its page is up to date.
@@ -64,6 +66,9 @@ func reopenComparison(t *testing.T, name, title string) indexedComparison {
 		for _, run := range row.Runs {
 			if run.Dir != "" {
 				c.Runs = append(c.Runs, indexLink{row.Target + ", with " + cmp.Or(run.Trial, "a partition"), runAddress(path.Join(dir, run.Dir))})
+			}
+			if strings.HasPrefix(run.Skipped, "the gallery omits") && !slices.Contains(c.Pruned, row.Target) {
+				c.Pruned = append(c.Pruned, row.Target)
 			}
 		}
 	}
