@@ -243,7 +243,7 @@ func (p *printer) drawing(f harness.Finding, r harness.Results, leaders []figure
 	if len(omitted) > 0 {
 		f.Events = figure.EssentialEvents(f.Events)
 	}
-	if len(omitted) == 1 { // the fault takes no more room than the line that would replace it
+	if len(omitted) == 1 && p.faults > 1 { // the fault rarely takes more room than the line that would replace it
 		r.Faults, omitted = figure.NearestFaults(f, allFaults, 0)
 	}
 
