@@ -374,7 +374,8 @@ func (p *galleryPage) checkOutage(row shownRow) {
 	}
 }
 
-// outageIn returns the milliseconds without any write on the majority side, or an average node's downtime if that is 2 s longer.
+// outageIn returns the milliseconds without any write on the majority side, or an average node's downtime if that is 2 s longer. A slow
+// response is no downtime.
 func outageIn(r harness.Results) float64 {
 	f := r.Faults[0]
 	if f.OthersWriteMS == nil {
@@ -385,15 +386,15 @@ func outageIn(r harness.Results) float64 {
 		outage = f.Served.Outage.LengthMS
 	}
 
-	fractions := []*float64{f.Served.Writes.Others}
-	if r.Workload != "consumer-group" { // its members try no reads during a rebalance, so that fraction is not one of the whole fault
-		fractions = append(fractions, f.Served.Reads.Others)
-	}
-	downtime := 0.0
-	for _, served := range fractions {
-		if served != nil {
-			downtime = max(downtime, (1-*served)*(*f.EndMS-f.StartMS))
+	downtimeOf := func(served, slow *float64) float64 {
+		if served == nil {
+			return 0
 		}
+		return (1 - *served - *cmp.Or(slow, new(0.0))) * (*f.EndMS - f.StartMS)
+	}
+	downtime := downtimeOf(f.Served.Writes.Others, f.Served.SlowWrites.Others)
+	if r.Workload != "consumer-group" { // its members try no reads during a rebalance, so that fraction is not one of the whole fault
+		downtime = max(downtime, downtimeOf(f.Served.Reads.Others, f.Served.SlowReads.Others))
 	}
 	if downtime > outage+2000 {
 		return downtime

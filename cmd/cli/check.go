@@ -66,11 +66,12 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 			Try("remove --save")
 	}
 	res := s.Check(ctx)
+	// These notes can overturn the verdict, and a screen may have room only for the first ones.
 	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == isolation.NegativeBalance }) {
-		res.Notes = append(res.Notes, "if account balances are allowed to be negative, add --negative-balances")
+		res.Notes = slices.Insert(res.Notes, 0, "if account balances are allowed to be negative, add --negative-balances")
 	}
 	if _, broadcast := res.Kinds["broadcast"]; broadcast && s.Folder == nil && res.Verdict == harness.Invalid && !res.Require.Given() {
-		res.Notes = append(res.Notes, "Maelstrom requires only that broadcasts arrive eventually; to check just that, add --require converges")
+		res.Notes = slices.Insert(res.Notes, 0, "Maelstrom requires only that broadcasts arrive eventually; to check just that, add --require converges")
 	}
 	if s.Folder != nil {
 		res.Dir = s.Folder.Dir

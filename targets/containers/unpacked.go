@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/containers/engine"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/internal/imagecache"
@@ -28,7 +29,7 @@ func (t Target) BuildImage(ctx context.Context, image, runtime string, progress 
 		return nil, err
 	}
 	if strings.ContainsAny(env.Image, "=,") {
-		return nil, advice.Refuse("in the %s runtime, all processes of a node run in one image", runtime).
+		return nil, advice.Refuse("in the %s runtime, all processes of a node run in one image", runtimename.Shown(runtime)).
 			Tryf("name one image, or use %s", remedy.Set("runtime", harness.ContainerRuntime))
 	}
 	if runtime == harness.VirtualRuntime {

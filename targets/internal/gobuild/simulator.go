@@ -18,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep/guest"
 )
 
@@ -28,7 +29,7 @@ func checkSystem(where, goos, goarch string) error {
 	switch {
 	case goos != "linux" && where != harness.ContainerRuntime:
 		return advice.Error{
-			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", where, goos),
+			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", runtimename.Shown(where), goos),
 		}.Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", "containers"))
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{

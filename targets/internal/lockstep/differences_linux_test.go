@@ -76,7 +76,7 @@ func TestACopyFailsOnAFullOrBrokenDisk(t *testing.T) {
 	}
 }
 
-const threadNote = "switched only at system calls"
+const threadNote = "untested thread races"
 
 func countThreadNotes(output string) int {
 	return strings.Count(strings.Join(strings.Fields(output), " "), threadNote)

@@ -25,7 +25,7 @@ func TestAClusterFormsByJoining(t *testing.T) {
 	if starts := strings.Count(o.log(t, "n2"), "config: node-2"); starts < 4 {
 		t.Errorf("n2 read its file %d times, want once at first, twice after the power loss and once after the wipe\n%s", starts, o.output)
 	}
-	if crashes := o.events(harness.NodeCrashed); len(crashes) > 0 || !strings.Contains(o.output, "could not join n1") {
+	if crashes := o.events(harness.NodeCrashed); len(crashes) > 0 || !strings.Contains(o.notes(), "could not join n1") {
 		t.Errorf("want a note and no crash, got %+v\n%s", crashes, o.output)
 	}
 	if again := p.run(t); again.file(t, "events.jsonl") != o.file(t, "events.jsonl") {

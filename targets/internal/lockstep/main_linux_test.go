@@ -187,6 +187,9 @@ func (o outcome) file(t *testing.T, name string) string {
 	return string(data)
 }
 
+// notes returns all notes of the run, of which the screen shows only as many as fit.
+func (o outcome) notes() string { return strings.Join(o.results.Notes, "\n") }
+
 func (o outcome) log(t *testing.T, node string) string {
 	t.Helper()
 	return o.file(t, "nodes/"+node+"/server.log")

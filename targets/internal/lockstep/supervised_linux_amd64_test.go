@@ -158,7 +158,7 @@ func TestARepeatThatDiffersNamesTheCall(t *testing.T) {
 	p.before = executableOf(t, "cprobe") + " generated"
 	o := p.run(t)
 	o.wantFinding(t, "lost")
-	wantOutput(t, o.output, "not deterministic", "on n1 before the load: write = 21 in thread", "of cprobe had other arguments or data")
+	wantOutput(t, o.notes(), "not deterministic", "on n1 before the load: write = 21 in thread", "of cprobe had other arguments or data")
 	if strings.Contains(o.output, "capsize why") {
 		t.Errorf("the report promises a replay:\n%s", o.output)
 	}

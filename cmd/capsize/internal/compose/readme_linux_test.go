@@ -22,6 +22,7 @@ type readmeStep struct {
 
 var readmeSteps = []readmeStep{
 	{prefix: "doctor", pattern: "✓ test your system"},
+	{prefix: "init", pattern: "wrote the example"},
 	{prefix: "trust", pattern: "trusted sentinel.yaml"},
 	{prefix: "run sentinel", exit: exitcode.Violation, pattern: "VIOLATION sentinel: .* writes were lost .* was partitioned"},
 	{prefix: "compare", shortened: "--runs 1 --budget 0 --out compared", isNightly: true, exit: exitcode.Violation, pattern: "Lost writes · served writes on both sides redis"},
@@ -33,17 +34,13 @@ var readmeSteps = []readmeStep{
 func TestTheCommandsOfTheREADME(t *testing.T) {
 	testtier.Manual.Add(t)
 	readme := capsizetest.ReadFile(t, root+"/README.md")
-	examples := regexp.MustCompile(`\$ cd (\S+)`).FindStringSubmatch(readme)[1]
 	commands := regexp.MustCompile(`(?m)^    (?:\$ )?(capsize [^#\n]*)`).FindAllStringSubmatch(readme, -1)
 	if len(commands) != len(readmeSteps) {
 		t.Fatalf("the README has %d commands, but this test knows %d", len(commands), len(readmeSteps))
 	}
 
-	w := newWorkspace(t, root+"/"+examples, "redis")
+	w := newWorkspace(t, "", "redis")
 	t.Parallel()
-	if err := os.CopyFS(w.dir+"/results/plans", os.DirFS(root+"/results/plans")); err != nil {
-		t.Fatal(err)
-	}
 	for i, step := range readmeSteps {
 		switch line := commands[i][1]; {
 		case !strings.HasPrefix(line, "capsize "+step.prefix):
@@ -52,6 +49,14 @@ func TestTheCommandsOfTheREADME(t *testing.T) {
 			w.expect(line+" --help", 0, "capsize "+strings.Fields(line)[1])
 		default:
 			w.expect(line+" "+step.shortened, step.exit, step.pattern)
+		}
+
+		if _, dir, isChanged := strings.Cut(commands[i][1], " && cd "); isChanged {
+			w.dir += "/" + dir
+			// The last command is meant for the root of a clone.
+			if err := os.CopyFS(w.dir+"/results/plans", os.DirFS(root+"/results/plans")); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }

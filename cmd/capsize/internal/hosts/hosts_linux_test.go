@@ -42,7 +42,7 @@ func TestACommandBehavesAsUsualInDocker(t *testing.T) {
 	u.expect("capsize --in-docker doctor", 0, "without seccomp", "✓ test your system", "✓ reproduce a bug", "✓ choose a datastore", "✓ sandbox")
 
 	u.expect("mkdir ~/out; capsize run raft/local-reads --runtime virtual --time-limit 3s --seed 1 --out ~/out/runs --in-docker",
-		exitcode.Violation, u.home+"/out/runs/", "capsize --in-docker (run|repro|explain) ")
+		exitcode.Violation, u.home+"/out/runs/", "capsize --in-docker why ")
 	u.expect(`find ~ ! -user "$(id -u)"`, 0, "^$")
 	u.expect("capsize check ~/out/runs/latest", exitcode.Violation)
 

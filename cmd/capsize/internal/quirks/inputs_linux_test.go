@@ -19,7 +19,7 @@ func TestSmallServersInOtherLanguages(t *testing.T) {
 	}{
 		{"run backup.yaml --allow-command", cli.ExitValid, "VALID"},
 		{"run corrupt.yaml --allow-command", cli.ExitViolation, "writes still failed"},
-		{"run counter.yaml --allow-command", cli.ExitValid, "switched only at system calls"}, // the simulator cannot find its bug
+		{"run counter.yaml --allow-command", cli.ExitValid, "thread races"}, // the simulator cannot find its bug
 		{"run enospc.yaml --allow-command", cli.ExitViolation, "writes were lost"},
 		{"run flaky.yaml --allow-command", cli.ExitValid, "VALID"},
 		{"run garbled.yaml --allow-command", cli.ExitViolation, "corrupt"},

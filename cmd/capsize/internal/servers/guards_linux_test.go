@@ -114,5 +114,5 @@ func TestStopSendsTheSignalOfThePlan(t *testing.T) {
 	p.write("stop.yaml", `[{at: 1s, for: 200ms, fault: "stop:one"}]`)
 	// kv keeps its data in memory, so the verdict is of no interest.
 	p.typed("capsize run --speaks http --time-limit 6s --rate 50 --schedule stop.yaml --stop-signal SIGQUIT -- sh {here}/server.sh {here}/kv; "+
-		"cat results/runs/latest/faults.jsonl", 0, "--stop-signal SIGQUIT", "n1 stopped", "exit code 42")
+		"capsize show --full; cat results/runs/latest/faults.jsonl", 0, "--stop-signal SIGQUIT", "n1 stopped", "exit code 42")
 }

@@ -70,7 +70,7 @@ func TestEveryCommandWithAServer(t *testing.T) {
 		exit int
 		says string
 	}{
-		{"run results/runs/latest/repro.yaml", 1, "repro.yaml --allow-command"},
+		{"run results/runs/latest/repro.yaml", 1, "--allow-command"},
 		{"repro bug.zip --runs 1", 1, "shrink bug.zip --allow-command"},
 		{"shrink bug.zip --budget 3s --jobs 2", 0, "the violation recurred"},
 		{"export bug.zip --to gotest", 0, "Program: program.Target"},

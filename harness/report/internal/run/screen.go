@@ -34,14 +34,18 @@ type textLayout struct {
 
 	rowPerService bool // the grid has only the worst of each service's faults
 
-	noTuningDocs, noAvailability, noExplanation, noTimeline bool
+	noTuningDocs, noAvailability, noExplanation, noOtherFindings, noTimeline bool
 }
 
 // reductionsOf returns the steps that shorten a screen. What a reader would miss least goes first.
-func reductionsOf(in figure.Input) []func(*textLayout) {
+func reductionsOf(in figure.Input, hasAdvice bool) []func(*textLayout) {
 	r := in.Results
 	hasFindings := len(r.Findings) > 0
 	isOutage := hasFindings && figure.IsApplication(r) && figure.IsOutageFinding(r.Findings[0])
+	essentialRemarks := 1
+	if hasFindings && !hasAdvice { // the evidence matters more than any note
+		essentialRemarks = 0
+	}
 	keepRemarks := func(count int) func(*textLayout) {
 		if in.Info.Schema == "" { // the notes of a foreign history say how it was read, on which its verdict depends
 			count += maxReadingNotes
@@ -63,15 +67,17 @@ func reductionsOf(in figure.Input) []func(*textLayout) {
 		func(l *textLayout) { l.headline = 3 },
 		keepRemarks(3),
 		keepRemarks(2),
-		func(l *textLayout) { l.noExplanation = true },
-		func(l *textLayout) { l.changed = l.changed[:min(len(l.changed), 1)] },
 		func(l *textLayout) { l.leaders = 0 },
 		keepRemarks(1),
+		keepRemarks(essentialRemarks),
+		func(l *textLayout) { l.noExplanation = true },
+		func(l *textLayout) { l.changed = l.changed[:min(len(l.changed), 1)] },
 		func(l *textLayout) { l.requests = 4 },
 		func(l *textLayout) { l.rows = 6 },
 		func(l *textLayout) { l.noAvailability = !figure.IsApplication(r) },
 		func(l *textLayout) { l.remarks = min(l.remarks, 2) },
-		func(l *textLayout) { l.noTimeline, l.noExplanation = true, isOutage },
+		func(l *textLayout) { l.noOtherFindings = true },
+		func(l *textLayout) { l.noTimeline, l.noExplanation, l.noOtherFindings = true, isOutage, false },
 		func(l *textLayout) { l.rows = 3 },
 		func(l *textLayout) { l.remarks = 0 },
 		func(l *textLayout) { l.noAvailability = true }, // a grid without its last rows would mislead
@@ -92,7 +98,7 @@ func firstScreen(in figure.Input, options layout.TextOptions) []byte {
 		changed: changes[:min(len(changes), maxTextChanges)],
 	}
 	lines := evidenceLines(in, options, limits, remarks)
-	for _, reduce := range reductionsOf(in) {
+	for _, reduce := range reductionsOf(in, len(remarks) > 0) {
 		if len(lines) <= room {
 			break
 		}
@@ -129,7 +135,11 @@ func evidenceLines(in figure.Input, options layout.TextOptions, limits textLayou
 	for _, s := range remarks[:min(len(remarks), p.remarks)] {
 		p.remark(s)
 	}
-	if omitted := len(remarks) - p.remarks; omitted > 0 {
+	omitted := max(len(remarks)-p.remarks, 0)
+	if p.noOtherFindings && len(r.Findings) > 1 {
+		omitted++
+	}
+	if omitted > 0 {
 		p.Line("  " + p.Style.Dim("… "+harness.Counted(omitted, "more note")+" "+p.inFullText(in)))
 	}
 	p.Gap()

@@ -40,6 +40,17 @@ func TestEveryVerdictFitsAndEndsInTheSameOrder(t *testing.T) {
 	}
 }
 
+func TestNotesDoNotDisplaceTheTimeline(t *testing.T) {
+	in := reporttest.Violation(400)
+	in.Folder = runDirectory
+	in.Results.Notes = []string{strings.Repeat("it is a long note ", 50)}
+
+	text := textOf(t, in, layout.TextOptions{RunName: "k3f9"})
+	if !strings.Contains(text, "├") || !strings.Contains(text, "1 more note in: capsize show k3f9 --full") {
+		t.Error(text)
+	}
+}
+
 func TestTheNextStep(t *testing.T) {
 	simulate := func(in *figure.Input, _ *layout.TextOptions) { in.Info.Runtime = harness.VirtualRuntime }
 	for want, c := range map[string]struct {

@@ -187,7 +187,7 @@ func (p *printer) counterexample(in figure.Input) {
 	if text := judgement(r); text != "" && !isObvious {
 		p.Paragraph("  ", 2, p.Style.Plain, p.Reword(text, promisesAdvice)+".")
 	}
-	if len(r.Findings) > 1 {
+	if len(r.Findings) > 1 && !p.noOtherFindings {
 		p.Paragraph("  ", 2, p.Style.Plain, "Also found: "+alsoText(r.Findings[1:])+".")
 	}
 	if text := upgradeText(r); text != "" && !showsWholeUpgrade(f, r) {
