@@ -84,7 +84,7 @@ func (a *app) present(res harness.Results, o output) error {
 func (a *app) textOptions(o output) report.TextOptions {
 	return report.TextOptions{
 		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Naming: a.Naming,
-		Runs: o.runs, Seeds: o.seeds, Rerun: o.rerun, Unplanned: o.unplanned,
+		Runs: o.runs, Seeds: &o.seeds, Rerun: o.rerun, Unplanned: o.unplanned,
 	}
 }
 

@@ -29,7 +29,7 @@ type Input = figure.Input
 //	Program   string   // how the user runs capsize; "" means the result of Program
 //	Page      string   // where the report for browsers is, if there is one
 //	Runs      string   // for one of many runs: what they showed together, and in a second line how this one was chosen
-//	Seeds     []uint64 // for one of many runs: the seeds of all that had its outcome
+//	Seeds              // a *[]uint64, for one of many runs: the seeds of all that had its outcome
 //	RunName   string   // how commands name the run; "" means by its directory
 //	Rerun     string   // runs the plan file again, without a seed; "" means the complete command of the results
 //	IsTrusted bool     // the user trusts the run's plan, so commands need no --allow-command

@@ -192,8 +192,8 @@ type TextOptions struct {
 	// Runs is for one of many runs: what they showed together, and in a second line how this one was chosen. The report begins
 	// with it.
 	Runs string
-	// Seeds lists the seeds of the runs that had the outcome of this one.
-	Seeds []uint64
+	// Seeds lists the seeds of the runs that had the outcome of this one. It is a pointer so that the options stay comparable.
+	Seeds *[]uint64
 	// RunName is how commands name the run; "" means by its directory.
 	RunName string
 	// IsTrusted means that the user trusts the run's plan, so that commands need no --allow-command.

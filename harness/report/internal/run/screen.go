@@ -178,7 +178,9 @@ func (p *printer) scope(in figure.Input, options layout.TextOptions) {
 	} else if in.Info.Schema != "" && r.Ops.Total > 0 {
 		p.Labelled("tested", fmt.Sprintf("%s, seed %d", nodesText(in.Info), r.Seed))
 	}
-	p.seeds(options.Seeds)
+	if options.Seeds != nil {
+		p.seeds(*options.Seeds)
+	}
 
 	var untested []string
 	for _, c := range caveatsOf(in) {

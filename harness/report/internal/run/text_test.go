@@ -173,7 +173,7 @@ func TestAdviceFollowsTheKindOfError(t *testing.T) {
 
 // TestTextOfManyRuns checks that what many runs showed comes first, and that their seeds follow what was tested.
 func TestTextOfManyRuns(t *testing.T) {
-	options := layout.TextOptions{Runs: "6 of 137 runs\nThe first of them:", Seeds: []uint64{3, 17}}
+	options := layout.TextOptions{Runs: "6 of 137 runs\nThe first of them:", Seeds: &[]uint64{3, 17}}
 	text := textOf(t, reporttest.EveryVerdict(400)["violation"], options)
 	if !strings.HasPrefix(text, "✗ VIOLATION  6 of 137 runs\n\n  The first of them:\n") || !strings.Contains(text, "\n  seeds       3 17\n") {
 		t.Error(text)
