@@ -15,7 +15,7 @@ func TestAnApplicationNeedsNoPlan(t *testing.T) {
 	t.Parallel()
 	w.expect("capsize run compose.yaml --runtime virtual"+pauseTheLeader, exitcode.Valid,
 		`an application that depends on redis members api, redis \(redis-1, redis-2\), ticker `,
-		"compose: compose.yaml calls: health: GET /internal/ok # Add ")
+		"with health=GET /internal/ok", "capsize init compose.yaml")
 	w.expect("grep -o 'redis-[12]' results/runs/latest/faults.jsonl | sort -u", 0, "^redis-2$")
 }
 

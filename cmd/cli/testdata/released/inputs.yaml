@@ -13,11 +13,11 @@
 - {release: e81fa8e, exit: 1, dir: e81fa8e/plans, run: capsize nightly accept-under.yaml --runs 2 --jobs 1, prints: [stale read under kill]}
 
 # Applications
-- {release: 5fc474b, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [the write was lost],
+- {release: 5fc474b, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [acknowledged writes were lost],
    run: capsize run memory.compose.yaml --runtime virtual --seed 1}
 - {release: e81fa8e, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [home survives db],
    run: capsize run home.yaml --runtime virtual --seed 1}
-- {release: e81fa8e, exit: 0, dir: e81fa8e/project, images: [redis], prints: ["calls: home: GET /"],
+- {release: e81fa8e, exit: 0, dir: e81fa8e/project, images: [redis], prints: ["with home=GET /"],
    run: "capsize run capsize.yaml --nemesis kill:db --rate 5 --time-limit 10s --runtime virtual --seed 1"}
 - {release: e81fa8e, exit: 1, dir: e81fa8e/project, images: [redis], prints: [orders are stored twice],
    run: "capsize run trusted.yaml --nemesis pause:db --time-limit 15s --runtime virtual --seed 1"}
