@@ -36,7 +36,7 @@ func TestOperationsFindPlantedBugs(t *testing.T) {
 
 	upgrade := briefly + example(t, "fault-reference.md", "-format hex")
 	p.typed(upgrade, 1, "acknowledged writes were lost", "from the old command to the new command")
-	p.typed("capsize show --full", 1, "n1 upgraded to the new command")
+	p.typed("capsize show --full", 1, "n1 stopped, then upgraded to the new command")
 	p.typed(strings.Replace(upgrade, "hex", "prefixed", 1), 0, "3 nodes upgraded")
 	p.typed(strings.Replace(upgrade, "hex", "strict", 1), 1, "after its upgrade to the new command", "unsupported record")
 	p.typed(strings.Replace(upgrade, "none", "upgrade:n2", 1), 0, "only 1 of 3 nodes", "n1 and n3 still ran the old version")
