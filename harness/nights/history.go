@@ -29,7 +29,7 @@ type Run struct {
 	Refused bool             `json:"refused,omitempty"` // the target does not support the workload or the faults
 	Failure Fingerprint      `json:"failure,omitzero"`
 	What    string           `json:"what,omitempty"` // went wrong, or why there is no verdict
-	Clue    string           `json:"clue,omitempty"` // at the cause of a violation: see report.Clue
+	Clue    string           `json:"clue,omitempty"` // hints at the cause of a violation: see report.Clue
 	Version string           `json:"version,omitempty"`
 	Folder  string           `json:"folder,omitempty"` // of the run, seen from the history; "" if it was not kept
 	Command string           `json:"command,omitempty"`

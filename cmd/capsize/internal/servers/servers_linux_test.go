@@ -65,12 +65,15 @@ func TestEveryCommandWithAServer(t *testing.T) {
 	again, _, _ = strings.Cut(again, "\n  explain")
 	p.typed("mv capsize.yaml other.yaml; "+again, 1, "writes were lost")
 	p.typed("mv other.yaml capsize.yaml; capsize export latest --to zip --file bug.zip", 0)
+	const storedPlan = "capsize run results/runs/latest/repro.yaml"
+	p.typed(storedPlan, 2, "contains commands that would run on your machine: run: ./kv", "add --allow-command")
+	p.typed(storedPlan+" --allow-command", 1, "writes were lost")
+	p.typed("capsize show --full", 1, "repro.yaml --allow-command")
 	for _, c := range []struct {
 		line string
 		exit int
 		says string
 	}{
-		{"run results/runs/latest/repro.yaml", 1, "--allow-command"},
 		{"repro bug.zip --runs 1", 1, "shrink bug.zip --allow-command"},
 		{"shrink bug.zip --budget 3s --jobs 2", 0, "the violation recurred"},
 		{"export bug.zip --to gotest", 0, "Program: program.Target"},

@@ -51,6 +51,29 @@ func TestNotesDoNotDisplaceTheTimeline(t *testing.T) {
 	}
 }
 
+func TestTheSecondOfTwoLongFaultsGivesWayToTheTimeline(t *testing.T) {
+	in := reporttest.LostAmongFaults("partition:leader", "partition:leader")
+	p := newPrinter(layout.TextOptions{})
+	p.faults = 1
+	p.drawing(in.Results.Findings[0], in.Results, nil)
+
+	if text := p.Out.String(); !strings.Contains(text, "├") || !strings.Contains(text, "1 more fault") {
+		t.Error(text)
+	}
+}
+
+func TestAGridThatDoesNotFitIsLeftOutWhole(t *testing.T) {
+	in := reporttest.ShopInput(t, reporttest.Shop("").Record(t))
+	if text := textOf(t, in, layout.TextOptions{}); !strings.Contains(text, "failed service") {
+		t.Fatal(text)
+	}
+
+	in.Results.Repro = "capsize run shop.yaml --env A=" + strings.Repeat("a", 60) + strings.Repeat(" --env B="+strings.Repeat("b", 50), 10)
+	if text := textOf(t, in, layout.TextOptions{}); strings.Contains(text, "failed service") || !strings.Contains(text, "VALID") {
+		t.Error(text)
+	}
+}
+
 func TestTheNextStep(t *testing.T) {
 	simulate := func(in *figure.Input, _ *layout.TextOptions) { in.Info.Runtime = harness.VirtualRuntime }
 	for want, c := range map[string]struct {

@@ -27,7 +27,7 @@ type failureRow struct {
 	Target   string
 	What     string // in the example: 204 of 612 acknowledged writes were lost
 	Example  string // of a cause of unknown verdicts: "seed 7: the replicas disagreed"
-	Clue     string // at the cause of the example, as a sentence
+	Clue     string // hints at the cause of the example, as a sentence
 	Kind     string // the identity
 	Often    string // 2 of 10 runs under kill:all
 	Seed     uint64 // of the example
