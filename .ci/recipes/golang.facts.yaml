@@ -1,7 +1,7 @@
 # What the public image declares, and why the stand-in differs. internal/testing/imagefacts describes the keys.
-image: golang:1.26
+image: golang:1.27
 sources:
-  - {repository: docker-library/golang, commit: 7c8c182bfc19ee3169d0596ae63917d2c7166f94, files: [1.26/trixie/Dockerfile]}
+  - {repository: docker-library/golang, commit: 7aa947b3fda4de2c123815ab1873e50bc810569d, files: [1.27/trixie/Dockerfile]}
 unread: The command of the base image, buildpack-deps:trixie-scm, is missing.
 facts:
   variables: [&path "PATH=/go/bin:/usr/local/go/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", GOPATH=/go, GOTOOLCHAIN=local]

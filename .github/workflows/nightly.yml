@@ -117,19 +117,6 @@ jobs:
           CGO_ENABLED: "0"
           GOOS: ${{ matrix.goos }}
           GOARCH: ${{ matrix.goarch }}
-  newer-go:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-go@v7
-        with:
-          go-version-file: go.mod
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: go test ./targets/internal/lockstep -timeout 1h
-        env:
-          CAPSIZE_TEST_SYSTEM: "1"
-          GOTOOLCHAIN: go1.27.0
   speed:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -36,7 +36,7 @@ func runGoScript(t *testing.T, name string, variables ...string) {
 			env.Setenv("XDG_CACHE_HOME", filepath.Join(env.WorkDir, ".cache"))
 			env.Setenv("DOCKER_HOST", os.Getenv("DOCKER_HOST"))
 			env.Setenv("CAPSIZE_ALLOW_COMMAND", "true")
-			if err := os.WriteFile(filepath.Join(env.WorkDir, "go.mod"), []byte("module example.com/db\n\ngo 1.26\n"), 0o644); err != nil {
+			if err := os.WriteFile(filepath.Join(env.WorkDir, "go.mod"), []byte("module example.com/db\n\ngo 1.27\n"), 0o644); err != nil {
 				return err
 			}
 			return os.CopyFS(filepath.Join(env.WorkDir, "kv"), os.DirFS("../../targets/program/examples/kv"))

@@ -6,7 +6,7 @@ const evidence = "docs/evidence/hashicorp-raft.md"
 
 // libraryBugs returns the bugs of hashicorp/raft that docs/evidence describes.
 func libraryBugs() []harness.KnownBug {
-	versions := []string{"1.7.3"}
+	versions := []string{"1.7.3", "1.8.0"}
 	return []harness.KnownBug{{
 		Title: "hashicorp/raft elects two leaders", Page: evidence + "#bug-1-a-candidate-counts-votes-after-it-has-stepped-down",
 		Versions: versions, Guarantee: harness.OneLeader,

@@ -24,7 +24,7 @@ inputs:
     default: ""
   go-version:
     description: Version of Go that builds capsize and Go servers. A simulated run replays exactly only with the version that built it, so choose the one that your team uses.
-    default: "1.26"
+    default: "1.27"
 runs:
   using: composite
   steps:

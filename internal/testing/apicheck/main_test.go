@@ -61,7 +61,7 @@ func TestUnusableInputIsAnError(t *testing.T) {
 
 func writeModule(t *testing.T, sources map[string]string) string {
 	t.Helper()
-	files := fstest.MapFS{"go.mod": {Data: []byte("module example.com/m\ngo 1.26\n")}}
+	files := fstest.MapFS{"go.mod": {Data: []byte("module example.com/m\ngo 1.27\n")}}
 	for name, source := range sources {
 		files[name] = &fstest.MapFile{Data: []byte(source)}
 	}

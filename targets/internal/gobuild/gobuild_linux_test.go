@@ -90,7 +90,7 @@ func (f files) publish(t *testing.T, proxy, path, version string) {
 	}.writeTo(t, dir)
 }
 
-const goMod = "module example.com/db\n\ngo 1.26\n"
+const goMod = "module example.com/db\n\ngo 1.27\n"
 
 func printing(expression string) string {
 	return "package main\n\nfunc main() { print(" + expression + ") }\n"
@@ -220,7 +220,7 @@ func TestEveryKindOfPackageGetsTheSimulator(t *testing.T) {
 	proxy := isolate(t)
 	publishDB(t, proxy, "v1.0.0", "1.21")
 	t.Chdir(files{
-		"go.mod": "module example.com/own\n\ngo 1.26\n\nrequire example.com/db v1.0.0\n", "cmd/main.go": printing("1"),
+		"go.mod": "module example.com/own\n\ngo 1.27\n\nrequire example.com/db v1.0.0\n", "cmd/main.go": printing("1"),
 	}.writeTo(t, t.TempDir()))
 	if output, err := exec.Command("go", "get", "example.com/db/cmd/db@v1.0.0").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)

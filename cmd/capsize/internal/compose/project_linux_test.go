@@ -121,7 +121,7 @@ func TestClientsUseTheCertificatesThatTheProjectCreates(t *testing.T) {
 func TestAUsersClientWorksOnAProject(t *testing.T) {
 	w := newWorkspace(t, "testdata/client", "redis")
 	t.Parallel()
-	w.write("go.mod", "module client\n\ngo 1.26\n")
+	w.write("go.mod", "module client\n\ngo 1.27\n")
 	w.write("compose.yaml", `
 services:
   store:

@@ -160,7 +160,7 @@ func (e executor) buildServer() error {
 	if err := copyFile(exampleServer, filepath.Join(e.dir, "kv", "main.go")); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(e.dir, "go.mod"), []byte("module example\n\ngo 1.26\n"), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(e.dir, "go.mod"), []byte("module example\n\ngo 1.27\n"), 0o644); err != nil {
 		return err
 	}
 	build := exec.Command("go", "build", "-C", e.dir, "-buildvcs=false", "-o", "kv-server", "./kv")

@@ -45,7 +45,7 @@ func TestAPublishedNightlyRunLeadsToTheGuiltyCommit(t *testing.T) {
 
 	buggy := capsizetest.ReadFile(t, relayDir+"/main.go")
 	correct := strings.Replace(buggy, "found &&", "false && found &&", 1)
-	ci.write("go.mod", "module relay\n\ngo 1.26\n")
+	ci.write("go.mod", "module relay\n\ngo 1.27\n")
 	ci.write(".gitignore", "main.go\n")
 	ci.write("capsize.yaml", generatedPlan)
 	good := commit("add a server", correct)

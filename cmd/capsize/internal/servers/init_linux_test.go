@@ -10,7 +10,7 @@ import (
 // newNotes returns a project with the source of the server in testdata/notes.
 func newNotes(t *testing.T) project {
 	p := newProject(t)
-	p.write("go.mod", "module notes\n\ngo 1.26\n")
+	p.write("go.mod", "module notes\n\ngo 1.27\n")
 	p.write("main.go", capsizetest.ReadFile(t, "testdata/notes/main.go"))
 	p.write("settings.json", "{}")
 	return p

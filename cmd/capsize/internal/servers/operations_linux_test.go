@@ -18,7 +18,7 @@ func newJournal(t *testing.T) project {
 	nativetest.Need(testtier.System(t), "bash", "go", "git")
 	p := project{t, t.TempDir()}
 	p.write("main.go", capsizetest.ReadFile(t, root+"/targets/program/examples/journal/main.go"))
-	p.write("go.mod", "module journal\n\ngo 1.26\n")
+	p.write("go.mod", "module journal\n\ngo 1.27\n")
 	return p
 }
 

@@ -12,10 +12,9 @@ import (
 
 // ShortName returns the ID at the end of the name of a run's directory if a command finds the run by it, and otherwise ref.
 func ShortName(ref string) string {
-	name := store.Folder{Dir: ref}.ID()
-	id := name[strings.LastIndexByte(name, '-')+1:]
+	_, id, hasID := strings.CutLast(store.Folder{Dir: ref}.ID(), "-")
 	_, looksElsewhere := os.LookupEnv("CAPSIZE_OUT")
-	if _, err := os.Lstat(id); err == nil || looksElsewhere {
+	if _, err := os.Lstat(id); err == nil || !hasID || looksElsewhere {
 		return ref
 	}
 

@@ -38,7 +38,7 @@ func (pr Project) WriteExample(name string) error {
 	files, _ := fs.Sub(capsize.Examples(), name) // the name is valid
 	err := os.CopyFS(name, files)
 	if _, notGo := fs.Stat(files, "main.go"); err == nil && notGo == nil { // a module cannot embed the go.mod of another
-		err = os.WriteFile(filepath.Join(name, "go.mod"), []byte("module "+name+"\n\ngo 1.26\n"), 0o644)
+		err = os.WriteFile(filepath.Join(name, "go.mod"), []byte("module "+name+"\n\ngo 1.27\n"), 0o644)
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("cannot write the example: %w", err), os.RemoveAll(name))
