@@ -91,12 +91,20 @@ func commandList(parent *cobra.Command, group commandGroup) string {
 func flagList(all *pflag.FlagSet, isListed func(*pflag.Flag) bool) string {
 	var listed pflag.FlagSet
 	all.VisitAll(func(f *pflag.Flag) {
-		if isListed(f) {
-			listed.AddFlag(f)
+		if !isListed(f) {
+			return
 		}
+		shown := *f
+		if f.Value.Type() == "bool" {
+			shown.Value = plainSwitch{f.Value}
+		}
+		listed.AddFlag(&shown)
 	})
 	return strings.TrimRight(listed.FlagUsagesWrapped(helpWidth), "\n")
 }
+
+// plainSwitch hides the method for which pflag appends "[=true|false]" to a flag's name. That text would narrow every description.
+type plainSwitch struct{ pflag.Value }
 
 // folded wraps each paragraph to the width, except those that begin with a space.
 func folded(text string, width int) string {
