@@ -35,8 +35,8 @@ func (c *crash) Error() string {
 	return fmt.Sprintf("%s crashed the simulation process: %s", c.node, harness.Excerpt(c.output))
 }
 
-// panicking matches a panic, or an error of the runtime, up to the label of its goroutine.
-var panicking = regexp.MustCompile(`(?m)^(?:panic|fatal error): (?:.*\n)*?goroutine .*?(?:"` + nodeLabel + `": "([^"]+)"|\n)`)
+// panicking matches a panic, or an error of the runtime, up to the label of its goroutine. Go quotes only the values that need it.
+var panicking = regexp.MustCompile(`(?m)^(?:panic|fatal error): (?:.*\n)*?goroutine .*?(?:"` + nodeLabel + `": "?([^",}]+)|\n)`)
 
 // crashOf returns the crash that the output of a child shows, or nil.
 func crashOf(output string) error {
