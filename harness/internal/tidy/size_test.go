@@ -32,7 +32,7 @@ const (
 // outsideModule has the directories of recorded results, of test applications and of the manual, each of which has a go.mod.
 var outsideModule = []string{
 	galleryDir, "cmd/cli/testdata/released/", "cmd/capsize/internal/same/testdata/", "docs/",
-	"cmd/capsize/internal/applications/testdata/", "cmd/capsize/internal/compose/testdata/",
+	"cmd/capsize/internal/applications/testdata/", "cmd/capsize/internal/compose/testdata/", "checkers/testdata/",
 }
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.
