@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -48,7 +47,7 @@ func TestWhatTheResponseToACommitMeans(t *testing.T) {
 		"C\x00\x00\x00\x0bCOMMIT\x00" + ready:   nil,
 		"C\x00\x00\x00\x0dROLLBACK\x00" + ready: harness.ErrAborted,
 		"C\x00\x00\x00\x0aCOMMIT" + ready:       harness.ErrMalformed,
-		"C\x00\x00\x00\x0bCOM":                  pgconn.ErrConnClosed,
+		"C\x00\x00\x00\x0bCOM":                  io.ErrUnexpectedEOF,
 	} {
 		_, err := respondingWith(t, response).Query(t.Context(), "COMMIT")
 		if !errors.Is(err, want) || errors.Is(err, harness.ErrMalformed) != (want == harness.ErrMalformed) {

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/moby/moby/client"
+
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -34,7 +36,7 @@ func (f fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.URL.Path == "/_ping":
 		reply = "OK"
-	case r.URL.Path == "/v"+f.api+"/version" || f.api > "1.56" && r.URL.Path == "/v1.56/version":
+	case r.URL.Path == "/v"+f.api+"/version" || f.api > client.MaxAPIVersion && r.URL.Path == "/v"+client.MaxAPIVersion+"/version":
 		reply = `{"Version":"` + f.version + `","ApiVersion":"` + f.api + `","MinAPIVersion":"` + f.oldest +
 			`","Os":"linux","Arch":"arm64"}`
 	case strings.HasSuffix(r.URL.Path, "/info"):
@@ -112,7 +114,7 @@ func TestEnginesOfManyVersions(t *testing.T) {
 		{fake{"1.40", "1.12", "19.03.15", ""}, "1.40"},
 		{fake{"1.41", "1.12", "20.10.24", ""}, "1.41"},
 		{fake{"1.52", "1.44", "29.0.1", ""}, "1.52"},
-		{fake{"1.60", "1.50", "33.0.0", ""}, "1.56"}, // a future engine: the client's newest version is used
+		{fake{"1.99", "1.50", "99.0.0", ""}, client.MaxAPIVersion}, // a future engine: the client's newest version is used
 	} {
 		t.Run(c.version, func(t *testing.T) {
 			t.Parallel()
