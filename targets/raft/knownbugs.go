@@ -15,7 +15,7 @@ func libraryBugs() []harness.KnownBug {
 		Signature: harness.Signature{Anomalies: []string{"two leaders"}},
 	}, {
 		Title: "hashicorp/raft keeps uncommitted entries", Page: evidence + "#bug-2-installing-a-snapshot-leaves-uncommitted-entries-in-the-log",
-		Versions: versions, Guarantee: harness.SameEntries,
+		Versions: []string{"1.7.3"}, Guarantee: harness.SameEntries,
 		Conditions: "a deposed leader installs a snapshot, and is elected again",
 		Realism:    harness.InSimulation, Caveat: "not in 10 runs with real processes", TestedFix: "a workaround",
 	}, {
