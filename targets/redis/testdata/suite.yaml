@@ -18,6 +18,7 @@ trials:
   # The jumps end the leases of a server that counts them by its wall clock.
   - run: valkey -w lease --nemesis clock:all:+30s --interval 1500ms --fault-duration 700ms --time-limit 9s
     shows: split lock
+    tolerates: [stuck lock] # a lease that begins while the clock is ahead lasts 30 s longer once the clock is back
     after_failover: [token not increasing]
 projects:
   - name: redis
