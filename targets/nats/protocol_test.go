@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -59,17 +58,9 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	}
 	reader := containerstest.Dial[fullClient](t, followers[0])
 	containerstest.Eventually(t, func(ctx context.Context) error { return reader.CreateQueue(ctx, "q") })
-	// A follower has no responders for a new consumer until the subscription of the consumer's leader has reached it.
-	containerstest.Eventually(t, func(context.Context) error {
-		value, _, _, err := reader.Dequeue(ctx, "q")
-		if errors.Is(err, nats.ErrNoResponders) {
-			return err
-		}
-		if value != 1 || err != nil {
-			t.Errorf("dequeued %d, %v, want the first message", value, err)
-		}
-		return nil
-	})
+	if value, _, _, err := reader.Dequeue(ctx, "q"); value != 1 || err != nil {
+		t.Errorf("dequeued %d, %v, want the first message", value, err)
+	}
 	var info jetstream.StreamInfo
 	if err := reader.request(ctx, "STREAM.INFO."+stream, nil, &info); err != nil {
 		t.Fatal(err)
