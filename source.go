@@ -10,6 +10,7 @@ import (
 //go:embed go.mod go.sum
 //go:embed cmd/capsize-node/*.go
 //go:embed internal/contract/disconnect/*.go
+//go:embed internal/contract/exemption/*.go
 //go:embed internal/deploy/bridge/*.go
 //go:embed internal/deploy/nodemain/*.go
 //go:embed internal/deploy/project/*.go

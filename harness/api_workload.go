@@ -90,7 +90,7 @@ type Workload struct {
 	Doc  string // one line
 	// Datatype says what each key holds: "register", "list", "set", "counter", "queue", "lock", "fenced-lock" or "log". It decides which
 	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data, and
-	// "requests" if the workload sends only those of an [Application].
+	// "requests" if the workload sends only those of an [Application]. It is "tests" if a project's own commands are the load.
 	Datatype string
 	// WritesOnce is true if each register gets only one write, which may therefore create an object with an ID of the server's choice.
 	WritesOnce bool

@@ -101,6 +101,20 @@ const (
 	WritesSynced EventKind = "writes-synced"
 	// SettingSeen means that a datastore has reported one of the values that decide what it can lose, or when it stops.
 	SettingSeen EventKind = "setting"
+
+	// These kinds are about the assertions of an Antithesis SDK. Text is the message of one. A marker is a Sometimes or a Reachable
+	// assertion, and has the event Reached when it is met.
+
+	AssertionFailed   EventKind = "assertion-failed"   // for the first time on the node; Log has its details and its place
+	AssertionHeld     EventKind = "assertion-held"     // an Always assertion was true, for the first time before or since the load began
+	AssertionDeclared EventKind = "assertion-declared" // the program has an Always assertion that is to be evaluated
+	MarkerDeclared    EventKind = "marker-declared"    // the program has a marker that is to be met
+	AssertionsLost    EventKind = "assertions-lost"    // some of the node's assertions could not be read: Text says why
+
+	// QuietRequested means that a test has asked for a time without faults, whose length is For.
+	QuietRequested EventKind = "quiet-requested"
+	// TestFailed means that the test command Text has exited with an error for the first time. Log is from its output.
+	TestFailed EventKind = "test-failed"
 )
 
 // UnmarshalText refuses a word that is no kind of event.
@@ -109,7 +123,7 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
 		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired, WritesSynced,
-		SettingSeen:
+		SettingSeen, AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, QuietRequested, TestFailed:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

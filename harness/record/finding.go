@@ -46,12 +46,18 @@ func (f *Finding) SetExample(witness []history.Pair, strikes []history.Strike) {
 	}
 }
 
+// remarks are the kinds of events that are about a whole run.
+var remarks = []EventKind{
+	Noticed, StepOmitted, Unsimulated, CallRefused, NodeThreaded, SettingSeen,
+	AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, TestFailed,
+}
+
 // AttachEvents adds what happened to the nodes around the example: changes of leader, starts and ends of
 // processes, and pauses of capsize itself.
 func (f *Finding) AttachEvents(events []Event) {
 	for _, e := range events {
 		at := millis.Of(e.At)
-		isRemark := slices.Contains([]EventKind{Noticed, StepOmitted, Unsimulated, CallRefused, NodeThreaded, SettingSeen}, e.Kind)
+		isRemark := slices.Contains(remarks, e.Kind)
 		if !isRemark && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
 			f.Events = append(f.Events, e)
 		}
@@ -114,6 +120,8 @@ type Finding struct {
 	Crash string `json:"crash,omitempty"`
 	// FormerCrash is the Crash of earlier releases, if that differs. Plans may accept the crash by it.
 	FormerCrash string `json:"former_crash,omitempty"`
+	// FormerName is the Name of earlier releases, if that differs.
+	FormerName string `json:"former_name,omitempty"`
 	// StayedDown is true if a node did not run again after this crash.
 	StayedDown bool `json:"stayed_down,omitempty"`
 	// KnownBug is set by harness.Results.RecognizeBugs.

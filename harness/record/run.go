@@ -151,7 +151,14 @@ type RunInfo struct {
 	SwarmVersion int `json:"swarm_version,omitempty"`
 	// Invariants has an entry for each invariant of the target's harness.About.
 	Invariants []InvariantResult `json:"invariants,omitempty"`
+	// Tests is set if the operations are executions of a project's own test commands.
+	Tests *OwnTests `json:"tests,omitempty"`
+	// WithoutAssertions has the [Executable].WithoutAssertions of all servers, as NODE:PATH.
+	WithoutAssertions []string `json:"without_assertions,omitempty"`
 }
+
+// HasClients reports whether capsize's own clients made the operations, so that their outcomes and times show who was served.
+func (info RunInfo) HasClients() bool { return info.Concurrency > 0 && info.Tests == nil }
 
 // LastLoadTime returns when the clients stopped, relative to Origin, or 0 if the run did not get that far.
 func (info RunInfo) LastLoadTime() time.Duration { return max(info.LoadEnd, info.ExtendedUntil) }

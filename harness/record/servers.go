@@ -2,6 +2,7 @@ package record
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/host/pin"
@@ -43,6 +44,9 @@ type Executable struct {
 	Image string `json:",omitempty"`
 	// Note tells the user why the server was not built in the usual way.
 	Note string `json:",omitempty"`
+	// WithoutAssertions is the path of a program in the image that has an Antithesis SDK whose assertions are compiled out. It is only
+	// looked for in a project with its own tests.
+	WithoutAssertions string `json:",omitempty"`
 	// Supervision is set if the simulation runtime runs the program unchanged, under a supervisor. Otherwise the simulator is compiled into it.
 	Supervision *Supervision `json:",omitempty"`
 }
@@ -97,7 +101,12 @@ func serverKey(key, role string) string { return strings.TrimSpace(key + " " + r
 
 // SetServers records the executables that the run uses.
 func (info *RunInfo) SetServers(servers Servers) {
+	info.WithoutAssertions = nil
+	defer func() { slices.Sort(info.WithoutAssertions) }()
 	for role, e := range servers {
+		if e.WithoutAssertions != "" {
+			info.WithoutAssertions = append(info.WithoutAssertions, role+":"+e.WithoutAssertions)
+		}
 		values := map[string]string{
 			serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source, serverCommitKey: e.Revision, serverNoteKey: e.Note,
 		}

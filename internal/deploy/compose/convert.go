@@ -15,6 +15,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
@@ -121,6 +122,7 @@ func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Co
 		Ports:      portsOf(s),
 		Published:  publishedPortsOf(s),
 		Sites:      sitesOf(s),
+		Exemptions: exemption.Parse(s.Labels[exemption.Label]),
 
 		ReadOnlyRoot:        s.ReadOnly,
 		Limits:              limitsOf(s),

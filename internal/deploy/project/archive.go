@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -26,12 +25,12 @@ func (s *Store) Archive(w *tar.Writer, name string) error {
 	}
 	if s.Kind == File {
 		header.Typeflag = tar.TypeReg
-		header.Size = int64(len(s.Content))
+		header.Size = int64(len(s.Bytes()))
 	}
 	if err := w.WriteHeader(header); err != nil {
 		return err
 	}
-	_, err := io.WriteString(w, s.Content)
+	_, err := w.Write(s.Bytes())
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"runtime"
 	"time"
 )
 
@@ -13,6 +14,8 @@ type Image struct {
 	Ref string `json:"-"` // the name by which a container engine finds it
 	// Path is that of the harness.Executable of an image that has been unpacked for the native or the simulation runtime.
 	Path string `json:"-"`
+	// Architecture is in Go's notation.
+	Architecture string `json:"-"`
 
 	Entrypoint, Command []string
 	Env                 map[string]string
@@ -42,6 +45,7 @@ func ReadImage(path string) (image Image, err error) {
 		return image, fmt.Errorf("cannot read the configuration of an image: %w", err)
 	}
 	image.Path = path
+	image.Architecture = runtime.GOARCH // no other image is unpacked
 	return image, nil
 }
 

@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 )
 
 // Project is a set of containers that start together.
@@ -13,6 +15,8 @@ type Project struct {
 	Name       string
 	Containers []*Container // sorted by service
 	Networks   []Network
+	// AwaitsSetup is set if the cluster is ready only when a container has reported setup_complete.
+	AwaitsSetup bool `json:"-"`
 }
 
 // Container returns the container of a node, or nil. A nil project has none.
@@ -76,6 +80,8 @@ type Container struct {
 	Published map[int]int `json:"-"`
 	// Sites has the host names under which a proxy such as Traefik is to offer the service.
 	Sites []string `json:"-"`
+	// Exemptions are those of the service's label. They apply only to a project's own tests.
+	Exemptions exemption.Set `json:"-"`
 
 	Mounts       []Mount
 	VolumesFrom  []VolumeSource    `json:"-"` // for trust, Mounts has what the files declare
@@ -106,6 +112,10 @@ type Container struct {
 	IsMember bool `json:"-"`
 	// IsJob is set if the container must have finished before the load.
 	IsJob bool `json:"-"`
+	// RunsTests is set if the container has commands of the project's own tests. It need not listen on any port.
+	RunsTests bool `json:"-"`
+	// SparedBy has the faults that hit a member only if they name it.
+	SparedBy exemption.Set `json:"-"`
 	// ClientPort is where the container serves the workload's clients, or 0.
 	ClientPort int `json:"-"`
 }
@@ -132,7 +142,7 @@ func (c *Container) HasName(host string) bool {
 // IsWrittenToLayer reports whether a config or a secret is an ordinary file of the container instead of a mount. Compose copies those that
 // have no source file, so a server can change and replace them.
 func (c *Container) IsWrittenToLayer(m Mount) bool {
-	if c == nil || c.ReadOnlyRoot || m.Store.Kind != File || m.Store.Source != "" {
+	if c == nil || c.ReadOnlyRoot || m.Store.Kind != File || m.Store.Source != "" || m.Store.IsSpared {
 		return false
 	}
 	for dir := range c.Tmpfs {

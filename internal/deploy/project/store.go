@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 )
 
 // Store is a directory or a file that containers mount. Each cluster has its own, so nothing that a container does reaches the user's
@@ -21,6 +23,10 @@ type Store struct {
 	// with Content.
 	Source  string
 	Content string
+	// Binary replaces a Content that is not text, which JSON would change.
+	Binary []byte `json:",omitempty"`
+	// IsSpared keeps a store of capsize's own on the [PlainDisk].
+	IsSpared bool `json:",omitempty"`
 	// Nested has the directories below Source that are stores themselves, relative to it. The copy has them empty.
 	Nested []string
 
@@ -28,6 +34,9 @@ type Store struct {
 	Mode     fs.FileMode
 	UID, GID int
 }
+
+// Bytes returns the content of a file without a Source.
+func (s *Store) Bytes() []byte { return append([]byte(s.Content), s.Binary...) }
 
 // StoreKind says what a [Store] starts with.
 type StoreKind string
@@ -91,11 +100,12 @@ func (c *Container) writes(store *Store) bool {
 	return slices.ContainsFunc(c.Mounts, func(m Mount) bool { return m.Store == store && !m.ReadOnly })
 }
 
-// DiskOf returns the disk that holds a store: that of the only member that can write to it, or else [SharedDisk] or [PlainDisk].
+// DiskOf returns the disk that holds a store: that of the only member that can write to it, or else [SharedDisk] or [PlainDisk]. Members
+// that do not lose power do not count, so a test that mounts a server's data leaves it on that server's disk.
 func (p *Project) DiskOf(store *Store) string {
 	disk := PlainDisk
 	for _, c := range p.Containers {
-		if !c.IsMember || !c.writes(store) {
+		if !c.IsMember || !c.writes(store) || store.IsSpared || c.SparedBy.Has(exemption.Kill) {
 			continue
 		}
 		if disk != PlainDisk {
@@ -117,7 +127,7 @@ func (p *Project) Sharers() (nodes []string) {
 		return nil
 	}
 	for _, c := range p.Containers {
-		if c.IsMember && len(p.SharedMounts(c)) > 0 {
+		if c.IsMember && !c.SparedBy.Has(exemption.Kill) && len(p.SharedMounts(c)) > 0 {
 			nodes = append(nodes, c.Node)
 		}
 	}
