@@ -35,6 +35,9 @@ const dataFolder, volumeFolder = "/data", "/volume"
 // sharedVolumeFolder is volumeFolder for project.SharedDisk.
 const sharedVolumeFolder = "/shared-volume"
 
+// plainFolder is where an agent has project.PlainDisk.
+const plainFolder = "/plain"
+
 // diskNames returns the names of the nodes, followed by those of a project's other disks.
 func (d *docker) diskNames() []string {
 	names := slices.Clone(d.Names)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"path"
 	"slices"
 	"strconv"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/containers/images"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -75,6 +77,9 @@ func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, e
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
 	d.agents.Store(node, made.Agent)
+	if name := d.storage.SDKPlace(node); name != "" {
+		made.SDKDir = path.Join(plainFolder, name)
+	}
 
 	needsNames := d.Spec.Project != nil && len(d.Names) > 1
 	if needsNames && node == d.Names[0] { // all sandboxes have the same kind of resolver
@@ -129,6 +134,9 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 				host.Sysctls = maps.Clone(shortBackoff)
 			}
 			host.Mounts = []mount.Mount{d.sharedMemoryOf(node)}
+			if d.storage.SDKPlace(node) != "" {
+				host.Mounts = append(host.Mounts, d.volumeAt(project.PlainDisk, plainFolder))
+			}
 			if d.inMemory() { // which is gone when no container has it
 				host.Mounts = append(host.Mounts, d.diskAt(node, dataFolder), d.volumeAt(node, volumeFolder))
 			}

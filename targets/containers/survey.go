@@ -79,7 +79,7 @@ func (d *docker) surveyorOf(ctx context.Context, node, id string) (string, error
 	}
 
 	request := d.helper(node, roleSurveyor, []string{IdleService}, func(host *container.HostConfig) {
-		confine(host, "SYS_PTRACE", "DAC_OVERRIDE", "FOWNER") // the server and its files may belong to any user
+		confine(host, "SYS_PTRACE", "DAC_OVERRIDE", "FOWNER", "KILL") // the server and its files may belong to any user
 		host.PidMode = container.PidMode("container:" + id)
 	})
 	request.Labels[labelSurveyed] = id

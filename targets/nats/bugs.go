@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 )
 
 // knownBugs returns the bugs that docs/evidence describes, in any setting.
@@ -69,7 +70,7 @@ func consumerBug() harness.KnownBug {
 		Conditions: "one node is partitioned while another restarts with an empty disk",
 		Realism:    harness.InSimulation, Caveat: "real processes lack the assertion, and repeat deliveries",
 		Signature: harness.Signature{
-			Anomalies: []string{"crash", "failure in a log"}, Faults: []string{"wipe"}, Log: "Truncate to earlier entry would lose commits",
+			Anomalies: []string{"crash", "failure in a log", testcommand.AssertionFindingName(lostCommits)}, Faults: []string{"wipe"}, Log: lostCommits,
 		},
 	}
 }
@@ -107,3 +108,6 @@ func bucketBugs() []harness.KnownBug {
 		Realism: harness.WithRealProcesses,
 	}}
 }
+
+// lostCommits is the message of one of the server's assertions.
+const lostCommits = "Truncate to earlier entry would lose commits"

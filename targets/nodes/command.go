@@ -14,11 +14,11 @@ import (
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
-// commandName is the name of the process of [Node.Run], whose end is no event.
-const commandName = "command"
-
-// commandPollInterval is short because the nodes are asked for their leader right before a fault.
-const commandPollInterval = 10 * time.Millisecond
+// commandPollInterval is short because the nodes are asked for their leader right before a fault. It grows for a long command.
+const (
+	commandPollInterval    = 10 * time.Millisecond
+	maxCommandPollInterval = 200 * time.Millisecond
+)
 
 // Run runs a command beside the processes of a node, one at a time, and waits for its end. If its exit code is not 0, the error is a
 // [CommandError] with the last lines that it wrote.
@@ -41,6 +41,8 @@ type executor interface {
 	Exec(ctx context.Context, id string, command []string) (string, error)
 	// RunHook returns all output of the hook, and its exit code.
 	RunHook(ctx context.Context, id string, hook project.Hook) (output string, code int, err error)
+	// KillCommands kills the processes in a container that have server.CommandVariable.
+	KillCommands(ctx context.Context, node, id string) error
 }
 
 // captured runs the script in $0. A log mixes both streams, so the standard output follows at the end, after a line with the exit code.
@@ -84,36 +86,33 @@ func (n *Node) Shell(ctx context.Context, script string, env map[string]string) 
 
 // runProcess returns what a process wrote, secrets included, and its exit code. It kills the process if ctx ends first.
 func (n *Node) runProcess(ctx context.Context, p Process) (log string, code int, err error) {
-	return n.runAsGiven(ctx, n.inServersImage(p))
-}
-
-func (n *Node) runAsGiven(ctx context.Context, p Process) (log string, code int, err error) {
 	if err := n.commanding.LockContext(ctx); err != nil {
 		return "", 0, err
 	}
 	defer n.commanding.Unlock()
+	return n.runAsGiven(ctx, n.inServersImage(p))
+}
 
-	p.Name = commandName
+// runAsGiven is runProcess for a command beside which others may run.
+func (n *Node) runAsGiven(ctx context.Context, p Process) (log string, code int, err error) {
 	host := n.cluster.host
-	id, err := host.MakeProcess(ctx, n.name, p)
-	if err != nil {
+	id, release, err := n.startCommand(ctx, p)
+	defer release()
+	if id == "" {
 		return "", 0, err
 	}
 
-	// Starting must not be abandoned halfway, or the process could outlive this call and block all later ones.
-	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), longestAsk)
-	err = host.Start(detached, id)
-	cancel()
+	began := time.Now()
 	now := State{Running: true}
 	for err == nil && now.Running {
-		harness.Wait(ctx, commandPollInterval)
+		harness.Wait(ctx, min(max(commandPollInterval, time.Since(began)/100), maxCommandPollInterval))
 		now, err = host.State(ctx, id)
 		if err == nil && now.Running {
 			err = ctx.Err() // a simulated host responds even after ctx has ended
 		}
 	}
 
-	detached, cancel = context.WithTimeout(context.WithoutCancel(ctx), askLimit)
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), askLimit)
 	defer cancel()
 	if err != nil {
 		_ = n.kill(detached, id) // err says more

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/targets/internal/sdk"
 )
 
 // deployment is what the roles of a cluster share: the host, the network and the lifetime.
@@ -28,6 +29,7 @@ type deployment struct {
 	damaged     sync.Map          // has the names of the nodes with damaged files
 	panicked    sync.Map          // has the ids of the processes whose exit was reported with a failure from their log
 
+	assertions  *sdk.Reader
 	quoted      quotedFailures
 	relocations relocations
 
@@ -54,7 +56,9 @@ func newDeployment(h Host, env harness.Env, roles []Role) (*deployment, Job) {
 	d.running, d.endRunning = context.WithCancel(context.Background())
 	d.watched, d.unwatch = context.WithCancel(d.running)
 
-	job := Job{ID: d.id}
+	d.assertions = sdk.NewReader(d.env.Event)
+
+	job := Job{ID: d.id, Assertions: d.assertions}
 	for _, role := range roles {
 		if role.Spec.Routed != 0 && len(role.Nodes) > 1 {
 			role.Spec = role.Spec.withRouter()

@@ -35,12 +35,24 @@ func (n *Node) kill(ctx context.Context, id string) error {
 	if now, err := n.cluster.host.State(ctx, id); err == nil && now.Running {
 		n.kills.add(id)
 	}
-	return n.withDisk(ctx, disk.Killable, func() error { return n.cluster.host.End(ctx, id, "KILL") })
+	return n.withDisk(ctx, disk.Killable, func() error {
+		err := n.cluster.host.End(ctx, id, "KILL")
+		if n.isServer(id) {
+			n.killCommands(ctx)
+		}
+		return err
+	})
 }
 
 // freeze pauses a process. A container cannot be frozen while it waits for its disk, so the blocked syncs complete first.
 func (n *Node) freeze(ctx context.Context, id string) error {
-	return n.withDisk(ctx, disk.Working, func() error { return n.cluster.host.Pause(ctx, id) })
+	return n.withDisk(ctx, disk.Working, func() error {
+		err := n.cluster.host.Pause(ctx, id)
+		if err == nil && n.isServer(id) {
+			err = n.pauseCommands(ctx, true)
+		}
+		return err
+	})
 }
 
 func (n *Node) withDisk(ctx context.Context, mode disk.Mode, do func() error) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/targets/containers/agent"
 	"github.com/capsize-dev/capsize/targets/internal/childcrash"
+	"github.com/capsize-dev/capsize/targets/internal/sdk"
 )
 
 // Host runs the nodes of one cluster, and is all that differs between the ways to run nodes. It makes a [Place] for each
@@ -69,6 +70,8 @@ type Job struct {
 	Roles []Role      // at least one
 	Spec  Spec        // of the first role; see [Job.RoleOf]
 	Env   harness.Env // its Log and its functions but NodeDir are never nil
+	// Assertions gets what the nodes write for an SDK, unless their agents collect that. Its type is not part of the API.
+	Assertions *sdk.Reader
 }
 
 // Place is where the processes of a node run.
@@ -78,6 +81,7 @@ type Place struct {
 	Addresses map[int]string // for Dial, by client port
 	Agent     *agent.Client
 	Disk      string // folder in which the agent finds the disk, if that is limited
+	SDKDir    string // where the agent finds the assertions of a Compose project's container, or ""
 }
 
 // State is the state of a process.

@@ -29,7 +29,10 @@ type Node struct {
 	addresses   []netip.Addr // in all its networks; only in a Compose project
 	health      healthChecks
 	hasListened atomic.Bool // see settle
-	commanding  actionLock  // held while a command runs beside the processes
+	commanding  actionLock  // held while a command of capsize's own runs beside the processes
+	commands    commands
+	isSpooled   atomic.Bool // its agent collects assertions
+	taking      actionLock  // held while assertions are taken from the agent, so that they stay in order
 
 	machine   injector.Machine
 	simulated injector.SimulatedFaults // nil unless the host is a simulator
@@ -314,7 +317,7 @@ func (n *Node) Pause(ctx context.Context) error {
 
 // Resume resumes every paused process.
 func (n *Node) Resume(ctx context.Context) error {
-	return n.act(func(id string) error { return n.cluster.host.Resume(ctx, id) })
+	return errors.Join(n.act(func(id string) error { return n.cluster.host.Resume(ctx, id) }), n.pauseCommands(ctx, false))
 }
 
 // CanSqueeze returns an error for limits that the node's processes cannot have.

@@ -58,6 +58,10 @@ func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Even
 		n.abortComeback() // outside a container, a hook would outlive the server
 	}
 
+	if n.hasExited(ctx) { // otherwise the commands belong to its next start
+		n.killCommands(ctx)
+	}
+
 	isMember := n.container().IsMember
 	willRestart := end.Kind != harness.NodeStopped && n.policyApplies(State{ExitCode: e.Code})
 	const firstSignalCode = 128
@@ -69,6 +73,7 @@ func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Even
 		n.recordFailure(end, willRestart)
 	case !isMember:
 	case !willRestart:
+		end.IsClean = end.Kind == harness.NodeCrashed && e.Code == 0
 		n.reportExit(ctx, e, end)
 	case isOrderly && !n.hasServed(), isOrderly && n.gaveUpJoining(ctx, e, end):
 		n.setLastFailure(lastLine(end.Log))

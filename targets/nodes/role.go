@@ -39,6 +39,7 @@ func StartRoles(ctx context.Context, h Host, env harness.Env, roles []Role) (har
 	if err := d.deploy(ctx, job); err != nil {
 		err = h.Explain(ctx, d.explainOptions(ctx, err))
 		d.reportStartupFailures(context.WithoutCancel(ctx))
+		d.ReadAssertions(context.WithoutCancel(ctx), true)
 		return nil, errors.Join(err, d.Stop(context.WithoutCancel(ctx)))
 	}
 

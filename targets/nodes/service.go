@@ -1,10 +1,13 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/targets/containers/agent/server"
 )
 
 // Project returns the cluster's Compose project, or nil. Its type is not part of the API.
@@ -20,9 +23,31 @@ func (c *Cluster) Service(name string) (all []*Node) {
 
 // Exec runs a program of the server's image, with the server's environment, user and working directory. It needs no shell. The output has
 // both streams, and may contain secrets. As in a shell, the code is 126 or 127 if the program cannot be started.
+//
+// Several programs can run at once. As in a container, they are paused and killed together with the server.
 func (n *Node) Exec(ctx context.Context, command ...string) (output string, code int, err error) {
-	if n.hasExited(ctx) {
-		return "", 0, errors.New("the service is not running")
+	before, err := n.cluster.host.State(ctx, n.made()[0].id)
+	if err != nil || !before.Running {
+		return "", 0, cmp.Or(err, errNotRunning)
 	}
-	return n.runHook(ctx, project.Hook{Command: command})
+	hook := project.Hook{Command: command}
+	if _, inContainer := n.cluster.host.(executor); inContainer {
+		hook.Env = map[string]string{server.CommandVariable: "1"}
+	}
+
+	output, code, err = n.runHook(ctx, hook)
+	if (err != nil || code != 0) && ctx.Err() == nil && n.hasStoppedSince(ctx, before) {
+		return output, 0, testcommand.ErrInterrupted
+	}
+	return output, code, err
+}
+
+var errNotRunning = errors.New("the service is not running")
+
+func (n *Node) hasStoppedSince(ctx context.Context, before State) bool {
+	if n.down.Load() {
+		return true
+	}
+	now, err := n.cluster.host.State(ctx, n.made()[0].id)
+	return err == nil && (!now.Running || !now.Started.Equal(before.Started))
 }

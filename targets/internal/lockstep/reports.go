@@ -5,7 +5,6 @@ package lockstep
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -31,12 +30,8 @@ func (s *server) handleReport(frame wire.Frame) {
 	case wire.OutOfSpace:
 		m.reportExceeded("wrote more than the simulator keeps in memory (1 GB on its disk and 256 MB in /tmp)", "")
 	case wire.Assertion:
-		if m.shared.IsClient { // whose failures are not the server's
-			return
-		}
-		size := min(max(frame.A, 0), int64(len(frame.Data)))
-		for line := range bytes.Lines(frame.Data[:size]) {
-			s.reportAssertion(line, frame.Data[size:])
+		if !m.shared.IsClient { // whose failures are not the server's
+			m.reportAssertions(frame, s.supervision == nil)
 		}
 	default:
 	}
@@ -156,45 +151,14 @@ func serverStack(stack []byte) string {
 	return strings.Join(lines[:min(len(lines), nodelog.StackLines-1)], "\n")
 }
 
-// assertion is a line of the Antithesis SDK's local output.
-type assertion struct {
-	Assert struct {
-		Type      string          `json:"assert_type"`
-		Message   string          `json:"message"`
-		Hit       bool            `json:"hit"` // false if the assertion is only being declared
-		Condition bool            `json:"condition"`
-		Details   json.RawMessage `json:"details"`
-	} `json:"antithesis_assert"`
-}
-
-// cgoAssertion is what the SDK itself asserts at startup. It needs cgo only to talk to Antithesis's own platform.
-const cgoAssertion = "Go application under test compiled with CGO enabled"
-
-// reportAssertion records a failed Always or Unreachable as a failure, and a Sometimes or Reachable that held as a coverage marker.
-func (s *server) reportAssertion(line, stack []byte) {
-	var parsed assertion
-	if json.Unmarshal(line, &parsed) != nil || !parsed.Assert.Hit || parsed.Assert.Message == cgoAssertion {
-		return
+// reportAssertions passes on what a program has written for an SDK.
+func (m *machine) reportAssertions(frame wire.Frame, hasStack bool) {
+	size := min(max(frame.A, 0), int64(len(frame.Data)))
+	stack := ""
+	if hasStack {
+		stack = serverStack(frame.Data[size:])
 	}
-
-	m := s.machine
-	a := parsed.Assert
-	message := strings.Join(strings.Fields(a.Message), " ")
-	switch {
-	case a.Condition && a.Type != "always":
-		m.host.reportOnce("reached "+message, harness.Event{Kind: harness.Reached, Node: m.name, Text: message})
-
-	case !a.Condition && a.Type != "sometimes":
-		text := "assertion failed: " + message + "\n"
-		if len(a.Details) > 0 {
-			text += "details: " + string(a.Details) + "\n"
-		}
-		text += serverStack(stack)
-
-		s.flushLog()
-		_, _ = fmt.Fprintln(s.process.log, text)
-		m.host.reportOnce(m.name+" failed "+message, harness.Event{Kind: harness.NodeLogged, Node: m.name, Log: harness.Excerpt(text)})
-	}
+	m.host.Assertions.Read(m.name, frame.Data[:size], stack)
 }
 
 // syscallNames names the unsupported system calls that servers are likely to make. The stack identifies any other.

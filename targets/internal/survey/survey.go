@@ -5,7 +5,7 @@
 // the second one sees what it wrote in order to serve requests, but not its pid file or its configuration. If it wrote any such file
 // outside its disk, a restart after the run shows whether it needs that file: see [Suspects].
 //
-// This package is compiled into cmd/capsize-node, so it imports no other capsize package.
+// This package is compiled into cmd/capsize-node, so it imports only small packages of capsize.
 package survey
 
 import "slices"

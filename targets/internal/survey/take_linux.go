@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/internal/deploy/project"
 )
 
 // Take surveys the node whose root directory is at root. It clears the access times of the files that it lists.
@@ -121,6 +123,9 @@ func (w *walker) knowsEnough() bool {
 	return w.result.DiskWritten && len(w.Follow) == 0 && !w.clearsTimes
 }
 
+// withoutState has the directories of the kernel and of capsize.
+var withoutState = []string{"/proc", "/sys", project.SDKDir}
+
 // walk visits the entries of a directory. The server keeps running, so any of them may have disappeared.
 func (w *walker) walk(dir string, device uint64) error {
 	entries, err := os.ReadDir(w.root + dir)
@@ -133,7 +138,7 @@ func (w *walker) walk(dir string, device uint64) error {
 			return nil
 		}
 		name := path.Join(dir, entry.Name())
-		if name == "/proc" || name == "/sys" || slices.Contains(w.diskPaths(), name) || !entry.IsDir() && !entry.Type().IsRegular() {
+		if slices.Contains(withoutState, name) || slices.Contains(w.diskPaths(), name) || !entry.IsDir() && !entry.Type().IsRegular() {
 			continue
 		}
 

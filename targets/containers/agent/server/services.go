@@ -22,7 +22,7 @@ const (
 func Services() map[string]func(ctx context.Context, args []string, ready func(address string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
 		Service: Serve, EraserService: Erase, DamageService: serveDamage, SurveyService: serveSurvey,
-		MountsService: printMounts, MemoryEventsService: printMemoryEvents,
+		MountsService: printMounts, MemoryEventsService: printMemoryEvents, KillCommandsService: killCommands,
 		IdleService: func(ctx context.Context, _ []string, _ func(string)) error { <-ctx.Done(); return nil },
 	}
 }

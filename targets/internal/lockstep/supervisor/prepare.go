@@ -161,7 +161,7 @@ func runAlone(where sandbox, memory *wire.Memory, c *cache, stopsAtExec bool, fi
 				if stopsAtExec {
 					end(false)
 				}
-			case wire.Logged, wire.Used, wire.Unsupported, wire.Ignored, wire.Refused:
+			case wire.Logged, wire.Assertion, wire.Used, wire.Unsupported, wire.Ignored, wire.Refused:
 				frame.Data = slices.Clone(frame.Data)
 				reports = append(reports, frame)
 			default:

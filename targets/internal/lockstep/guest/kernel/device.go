@@ -81,8 +81,11 @@ func (d *device) write(data []byte) (int, syscall.Errno) {
 		d.log(data)
 		reachLog(data)
 	case assertionsDevice:
-		line := data[:min(len(data), maxTransfer/2)]
-		report(wire.Frame{Kind: wire.Assertion, A: int64(len(line)), Data: appendStack(append([]byte(nil), line...))})
+		for rest := data; len(rest) > 0; makeRoom() {
+			part := rest[:min(len(rest), maxTransfer/2)]
+			rest = rest[len(part):]
+			report(wire.Frame{Kind: wire.Assertion, A: int64(len(part)), Data: appendStack(append([]byte(nil), part...))})
+		}
 	default:
 	}
 	return len(data), 0

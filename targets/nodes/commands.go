@@ -1,0 +1,86 @@
+package nodes
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// This file lets the commands in a Compose project's container share the fate of its server where no engine does that.
+
+// commandPrefix begins the name of a command's process, whose end is no event.
+const commandPrefix = "command "
+
+func isCommand(process string) bool { return strings.HasPrefix(process, commandPrefix) }
+
+// commands are the commands that run beside a node's processes.
+type commands struct {
+	turn     actionLock // guards the other fields, and is held while commands are started or signalled
+	slots    []string   // the ID of each process, or ""; a name is reused so that the host keeps few logs
+	isPaused bool
+}
+
+// startCommand returns "" if there is no process. The caller must call release when it has read the log.
+func (n *Node) startCommand(ctx context.Context, p Process) (id string, release func(), err error) {
+	c := &n.commands
+	c.turn.Lock()
+	defer c.turn.Unlock()
+	slot := slices.Index(c.slots, "")
+	if slot < 0 {
+		slot = len(c.slots)
+		c.slots = append(c.slots, "")
+	}
+
+	host := n.cluster.host
+	p.Name = commandPrefix + strconv.Itoa(slot)
+	if id, err = host.MakeProcess(ctx, n.name, p); err != nil {
+		return "", func() {}, err
+	}
+	c.slots[slot] = id
+	release = func() {
+		c.turn.Lock()
+		defer c.turn.Unlock()
+		c.slots[slot] = ""
+	}
+
+	// Starting must not be abandoned halfway, or the process could outlive its caller and block the slot.
+	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), longestAsk)
+	defer cancel()
+	err = host.Start(detached, id)
+	if err == nil && c.isPaused {
+		err = host.Pause(detached, id)
+	}
+	return id, release, err
+}
+
+// signalCommands calls a method of the host for each command, and records whether new ones must start paused.
+func (n *Node) signalCommands(isPaused bool, signal func(id string) error) (err error) {
+	if n.container() == nil {
+		return nil
+	}
+	c := &n.commands
+	c.turn.Lock()
+	defer c.turn.Unlock()
+	c.isPaused = isPaused
+	for _, id := range c.slots {
+		if id != "" {
+			err = errors.Join(err, signal(id))
+		}
+	}
+	return err
+}
+
+func (n *Node) pauseCommands(ctx context.Context, isPaused bool) error {
+	signal := n.cluster.host.Resume
+	if isPaused {
+		signal = n.cluster.host.Pause
+	}
+	return n.signalCommands(isPaused, func(id string) error { return signal(ctx, id) })
+}
+
+// killCommands ignores errors, because the caller of each command sees the same ones.
+func (n *Node) killCommands(ctx context.Context) {
+	_ = n.signalCommands(false, func(id string) error { return n.cluster.host.End(ctx, id, "KILL") })
+}
