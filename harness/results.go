@@ -83,15 +83,17 @@ type Results struct {
 	Available  *float64            `json:"available"` // share of the clients' time with an answer, from the first fault on
 	Recovery                       // the longest after a fault
 	Latency
-	Faults     []FaultResult  `json:"faults"`
-	Coverage   []CoverageRule `json:"coverage"`
-	Reached    []string       `json:"reached,omitempty"` // the places that the service marks and got to
-	Power                     // which violations the run would have noticed
-	Nodes      []string       `json:"nodes"`
-	DurationMS float64        `json:"duration_ms"` // the time of the last event
-	Notes      []string       `json:"notes,omitempty"`
-	Repro      string         `json:"repro"` // a command to paste
-	Dir        string         `json:"-"`     // the run's folder on this machine
+	Faults   []FaultResult  `json:"faults"`
+	Coverage []CoverageRule `json:"coverage"`
+	Reached  []string       `json:"reached,omitempty"` // the places that the service marks and got to
+	// NotReached has the places that the service has declared, and did not get to.
+	NotReached []string `json:"not_reached,omitempty"`
+	Power               // which violations the run would have noticed
+	Nodes      []string `json:"nodes"`
+	DurationMS float64  `json:"duration_ms"` // the time of the last event
+	Notes      []string `json:"notes,omitempty"`
+	Repro      string   `json:"repro"` // a command to paste
+	Dir        string   `json:"-"`     // the run's folder on this machine
 	// UnreliableTiming says why timeouts and latencies are inconclusive, for example because the host was overloaded.
 	UnreliableTiming string `json:"unreliable_timing,omitempty"`
 	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.

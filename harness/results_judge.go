@@ -66,6 +66,7 @@ func (res *Results) setMeasurements(j judge.Judgement) {
 	res.Regions = facts.RegionResults(f.Record)
 	res.Upgrades = facts.Upgrades(f.Record)
 	res.Reached = facts.PlacesReached(f.Events)
+	res.NotReached = facts.PlacesNotReached(f.Events)
 
 	metrics := j.State.Metrics
 	res.Faults = metrics.Faults

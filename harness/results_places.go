@@ -17,16 +17,29 @@ func (p Places) Add(r Results) {
 	for _, place := range r.Reached {
 		p[place]++
 	}
+	for _, place := range r.NotReached {
+		p[place] += 0
+	}
 }
 
-// Text says in how many runs each place was reached, the rarest first. It is "" if there is none.
+// Text names the places that no run has reached, and says in how many runs each other place was, the rarest first. It is "" if there
+// is no place.
 func (p Places) Text(runs int) string {
-	if len(p) == 0 {
-		return ""
+	var never, reached []string
+	for _, name := range slices.SortedFunc(maps.Keys(p), func(a, b string) int { return cmp.Or(cmp.Compare(p[a], p[b]), cmp.Compare(a, b)) }) {
+		if p[name] == 0 {
+			never = append(never, `"`+name+`"`)
+		} else {
+			reached = append(reached, fmt.Sprintf("%s in %d of %s", name, p[name], Counted(runs, "run")))
+		}
 	}
-	names := slices.SortedFunc(maps.Keys(p), func(a, b string) int { return cmp.Or(cmp.Compare(p[a], p[b]), cmp.Compare(a, b)) })
-	for i, name := range names {
-		names[i] = fmt.Sprintf("%s in %d of %s", name, p[name], Counted(runs, "run"))
+
+	var parts []string
+	if len(never) > 0 {
+		parts = append(parts, "not met in any run: "+strings.Join(never, ", "))
 	}
-	return "coverage markers reached: " + strings.Join(names, ", ")
+	if len(reached) > 0 {
+		parts = append(parts, "coverage markers reached: "+strings.Join(reached, ", "))
+	}
+	return strings.Join(parts, "; ")
 }

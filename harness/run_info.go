@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
@@ -33,6 +34,9 @@ func newInfo(test Test, id string) RunInfo {
 		Regions:          test.Regions,
 		SwarmVersion:     faultname.SwarmVersion,
 		Host:             map[string]string{"os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": fmt.Sprint(runtime.NumCPU())},
+	}
+	if len(self.Tests) > 0 {
+		info.Tests = &record.OwnTests{}
 	}
 	addRequests(&info)
 	return info

@@ -42,9 +42,10 @@ type lanes struct {
 	// acting is the lock behind each [turn]. It is a channel because in a testing/synctest bubble
 	// the clock stands still while a goroutine waits for a mutex.
 	acting chan struct{}
-	events *occurrences // what strikes can wait for
-	pacer  pacer        // may be nil unless a strike is paced
-	event  func(Event)  // records why paced strikes were omitted
+	events *occurrences  // what strikes can wait for
+	pacer  pacer         // may be nil unless a strike is paced
+	quiet  *quietPeriods // may be nil
+	event  func(Event)   // records why paced strikes were omitted
 
 	surveyed atomic.Bool // see surveyBeforeFaults
 
@@ -261,6 +262,13 @@ func (l *lanes) countActive(change int) {
 
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+	if l.quiet.isNow() {
+		l.update(id, func(entry *history.Strike) {
+			entry.State = history.Skipped
+			entry.Detail = "a test had asked for a time without faults"
+		})
+		return
+	}
 	l.countActive(1)
 	defer l.countActive(-1)
 
@@ -317,7 +325,9 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		awaitReaction(active, injection)
 		cancel()
 	} else {
-		l.awaitEnd(ctx, s, started)
+		active, healed := l.quiet.duringFault(ctx)
+		defer healed()
+		l.awaitEnd(active, s, started)
 	}
 	l.heal(ctx, id, injection)
 	l.events.add(s.Fault.Name(), "ends")

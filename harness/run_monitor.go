@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 )
 
 const (
@@ -90,7 +91,7 @@ func (m *Monitor) Violated(ctx context.Context) (bool, error) {
 
 	keys := usedSince(h, m.seen)
 	m.seen = h.Lines
-	if len(keys) == 0 {
+	if len(keys) == 0 && m.test.Workload.Datatype != testcommand.Workload { // a command may fail an assertion long before it ends
 		return false, nil
 	}
 	if h.Strikes, err = m.strikes(); err != nil {
@@ -135,6 +136,14 @@ func (m *Monitor) violates(ctx context.Context, rec Recorded, keys map[string]bo
 		}
 	}
 	return false
+}
+
+// monitorLoad ends the load if [run.watchForViolation] says so.
+func (r *run) monitorLoad(loading context.Context) {
+	if r.watchForViolation(loading) {
+		r.caught.Store(true)
+		r.loading.Load().cancel()
+	}
 }
 
 // watchForViolation checks the history while the run writes it, and with FailFast returns true at the first violation.

@@ -8,10 +8,12 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 )
 
 // plan chooses the links to cut.
 func (s Shape) plan(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (cut, error) {
+	ctx, cluster = exposed(ctx, cluster, exemption.Network, string(s))
 	if Targets(s).isRegion(cluster) {
 		return isolateRegion(ctx, Targets(s), cluster, rng)
 	}

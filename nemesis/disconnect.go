@@ -45,7 +45,8 @@ func (d disconnection) Supports(cluster harness.Cluster) error {
 }
 
 func (d disconnection) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	nodes, err := chosenNames(ctx, d.targets, cluster, rng, len(cluster.Nodes()))
+	hit, err := linksOf(ctx, cluster, rng, d.targets)
+	nodes := hit.nodes
 	if err != nil {
 		return harness.Injection{}, err
 	}

@@ -55,12 +55,11 @@ func (f flap) Supports(cluster harness.Cluster) error {
 
 func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 	network := cluster.(harness.Network)
-	all := nodeNames(cluster)
-	victims, err := chosenNames(ctx, f.targets, cluster, rng, len(all))
+	hit, err := linksOf(ctx, cluster, rng, f.targets)
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	links := around(all, victims)
+	victims, links := hit.nodes, hit.links
 	before, err := network.Traffic(ctx)
 	if err != nil {
 		return harness.Injection{}, fmt.Errorf("cannot read link traffic counters: %w", err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -37,7 +38,7 @@ func (p pause) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 }
 
 func (p pause) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, at *breakpoint) (harness.Injection, error) {
-	chosen, err := p.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
+	chosen, err := p.targets.chooseExposed(ctx, cluster, rng, exemption.Pause)
 	if err != nil {
 		return harness.Injection{}, err
 	}

@@ -56,6 +56,9 @@ func drawForServer(rng *rand.Rand, given harness.Test) (drawn harness.Test, clie
 	r.failover = cmp.Or(r.about.Failover, DefaultFailover)
 
 	r.drawn.Nodes = r.drawNodes()
+	if len(r.about.Tests) > 0 {
+		return r.drawForTests(), 0
+	}
 	r.drawn.TimeLimit = 8*time.Second + 4*r.failover
 	r.drawn.Tuning = harness.DrawTuning(rng, harness.SettingsIn(given.Target, r.runtime), false)
 	r.clientsPerNode = draw(rng, []int{2, 2, 4})

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -46,6 +47,7 @@ func linksOf(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targe
 		planned, err := Shape(targets).plan(ctx, cluster, rng)
 		return shaped{nodes: slices.Concat(planned.sides...), sides: planned.sides, links: planned.links}, err
 	}
+	ctx, cluster = exposed(ctx, cluster, exemption.Network, string(targets))
 	all := nodeNames(cluster)
 	hit.nodes, err = chosenNames(ctx, targets, cluster, rng, len(all))
 	hit.links = around(all, hit.nodes)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 )
 
@@ -30,8 +31,9 @@ func (s stagger) Supports(cluster harness.Cluster) error {
 }
 
 func (s stagger) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	all := nodeNames(cluster)
-	victims, err := chosenNames(ctx, s.targets, cluster, rng, len(all))
+	selecting, candidates := exposed(ctx, cluster, exemption.Network, string(s.targets))
+	all := nodeNames(candidates)
+	victims, err := chosenNames(selecting, s.targets, candidates, rng, len(all))
 	if err != nil {
 		return harness.Injection{}, err
 	}

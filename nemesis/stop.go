@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -39,7 +40,7 @@ func (stop) InjectionTimeout() time.Duration { return longestGracePeriod }
 const longestGracePeriod = 15 * time.Minute
 
 func (s stop) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
-	chosen, err := s.targets.choose(ctx, cluster, rng, len(cluster.Nodes()))
+	chosen, err := s.targets.chooseExposed(ctx, cluster, rng, exemption.Stop)
 	if err != nil {
 		return harness.Injection{}, err
 	}

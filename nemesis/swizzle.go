@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
@@ -37,11 +38,12 @@ func (s swizzle) Supports(cluster harness.Cluster) error {
 
 func (s swizzle) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harness.Injection, error) {
 	network := cluster.(harness.Network)
-	order, err := swizzleOrder(ctx, cluster, rng)
+	_, candidates := exposed(ctx, cluster, exemption.Network, "")
+	order, err := swizzleOrder(ctx, candidates, rng)
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	all, back := nodeNames(cluster), anotherOrder(rng, order)
+	all, back := nodeNames(candidates), anotherOrder(rng, order)
 	planned := isolated(all, order)
 	planned.detail = fmt.Sprintf("isolated %s, then reconnected %s", prose.And(order), prose.And(back))
 	pace := replay.Rand(rng.Uint64(), rng.Uint64())

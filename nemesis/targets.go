@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
@@ -75,6 +76,7 @@ func (t Targets) supports(fault string, cluster harness.Cluster) error {
 func (t Targets) choose(
 	ctx context.Context, cluster harness.Cluster, rng *rand.Rand, most int,
 ) ([]harness.Node, error) {
+	ctx, cluster = exposed(ctx, cluster, exemption.Kill, string(t))
 	if t.isRegion(cluster) {
 		return t.chooseRegion(ctx, cluster, rng, most)
 	}

@@ -1,6 +1,7 @@
 package nights
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 //   - a kind of anomaly: "lost write"
 //   - a crash with its message and its place: "crash (panic: log is empty, in wal.Open)"
 //   - a check of the plan: `failed check "no order ships twice"`
+//   - an assertion or a command of a project's own tests: `failed assertion "a word stays"`, `failed test "finally_all_words"`
 //   - a cause of an unknown verdict: "inconclusive (no-recovery)"
 type Identity string
 
@@ -78,7 +80,7 @@ type Observation struct {
 func observationOf(f harness.Finding) Observation {
 	o := Observation{Identity: IdentityOf(f), Anomaly: f.Name, Guarantee: f.Guarantee, KnownBug: f.KnownBug}
 	if f.FormerCrash != "" {
-		o.Formerly = identityOf(f.Name, f.FormerCrash)
+		o.Formerly = identityOf(cmp.Or(f.FormerName, f.Name), f.FormerCrash)
 	}
 	return o
 }

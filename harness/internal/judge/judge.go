@@ -98,6 +98,7 @@ func JudgePrefix(ctx context.Context, rec facts.Record, checker consistency.Chec
 	rec.InProgress = true
 	s := j.screen(rec)
 	s = j.detectAnomalies(s, j.facts.WithoutRequests())
+	s = j.apply(s, slices.DeleteFunc(runRules(rules.Detect), func(r *rules.Rule) bool { return !r.OfPrefix }))
 	s = j.apply(s, historyRules(rules.Excuse))
 	s = j.apply(s, runRules(rules.Excuse))
 

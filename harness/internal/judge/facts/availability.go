@@ -196,7 +196,7 @@ func ClientTime(h history.History, info record.RunInfo, wrong map[int]bool) iter
 		next := make(map[int]time.Duration) // when the next call of a client begins
 		for i := range slices.Backward(h.Pairs) {
 			p := &h.Pairs[i]
-			if info.Concurrency <= 0 || !p.InLoad() || p.Call >= end {
+			if !info.HasClients() || !p.InLoad() || p.Call >= end {
 				continue
 			}
 			all := record.Span{From: p.Call, To: end, Call: p}

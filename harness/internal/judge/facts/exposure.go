@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -95,10 +96,18 @@ func (f *Facts) idleFaults(isIgnored func(history.Strike) bool) []IdleFault {
 			fault.Due = fault.Due || !s.Optional || s.State != history.Skipped
 		case !s.Optional:
 			fault.Named = true
-			fault.Due = fault.Due || s.State != history.Planned || s.PlannedAt < f.Info.TimeLimit
+			fault.Due = fault.Due || s.State != history.Planned || s.PlannedAt < f.timeForFaults()
 		}
 	}
 	return idle
+}
+
+// timeForFaults returns the time limit, unless a singleton driver has ended the load sooner.
+func (f *Facts) timeForFaults() time.Duration {
+	if f.Info.Tests != nil {
+		return min(f.Info.TimeLimit, f.Info.LoadEnd)
+	}
+	return f.Info.TimeLimit
 }
 
 // whyIdle says why a strike whose time had come does not count.

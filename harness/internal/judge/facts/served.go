@@ -86,7 +86,7 @@ func lostTo(s history.Strike, info record.RunInfo) []string {
 
 // Timeline returns when each node served reads and writes. It is empty for a history that does not say how many clients it had.
 func Timeline(h history.History, info record.RunInfo, wrong map[int]bool) availability.Timeline {
-	if info.Concurrency <= 0 {
+	if !info.HasClients() {
 		return availability.Timeline{}
 	}
 	return availability.Of(sampledRun(h, info, wrong))

@@ -23,7 +23,7 @@ const EnoughOK = 5
 var enoughOperations = &Rule{
 	ID:    "enough-operations",
 	Stage: Require,
-	Only:  runs,
+	Only:  clientRuns,
 	Doc: fmt.Sprintf("Each type of operation must succeed at least %d times, in the load or in the final reads.",
 		EnoughOK),
 	Remedy:    remedy.Textf("look at the errors of the operation; if it is only slow, use a longer %s", remedy.Set("time-limit")),
@@ -59,7 +59,7 @@ var enoughOperations = &Rule{
 var everyNodeServed = &Rule{
 	ID:        "every-node-served",
 	Stage:     Require,
-	Only:      runs,
+	Only:      clientRuns,
 	Doc:       "At least one operation of the load must succeed on each node that has clients, unless its files were damaged.",
 	Remedy:    remedy.Textf("look at that node's errors and log, and use a %s of at least one client for each node", remedy.Set("concurrency")),
 	Condition: &Condition{Stored: "every node served requests", Cause: cause.SilentNode},

@@ -18,6 +18,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
+// failureInLog is the name of the finding that a running node has logged a failure.
+const failureInLog = "failure in a log"
+
 var crashes = &Rule{
 	ID:    "crash",
 	Stage: Detect,
@@ -108,7 +111,7 @@ func crashFinding(cause string, events []record.Event, rec facts.Record) record.
 		f.Explanation = fmt.Sprintf("The process on %s exited unexpectedly at %s: %s.", e.Node, prose.At(e.At), e.Text)
 		f.Faults = checking.FaultsDuring(rec.History.Strikes, e.At, e.At)
 	default:
-		f.Name = "failure in a log"
+		f.Name = failureInLog
 		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
 		switch {
 		case wasFoundBeforeFault(e, rec.History.Strikes):

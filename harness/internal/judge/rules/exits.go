@@ -61,7 +61,9 @@ var failureOfDamagedNode = &Rule{
 	Remedy: remedy.Textf("read the node's log to see how it detected the damage"),
 	Apply: func(p *Pass) {
 		d := p.Damage()
-		p.Discount(func(e record.Event) bool { return endsProcess(e) && d.HadHit(e.Node, latestTime(e)) })
+		p.Discount(func(e record.Event) bool {
+			return (endsProcess(e) || e.Kind == record.AssertionFailed) && d.HadHit(e.Node, latestTime(e))
+		})
 	},
 }
 
@@ -71,13 +73,14 @@ var assertionOnIOError = &Rule{
 	Doc:    "An assertion may fail while the node's disk returns errors, or afterwards if its text quotes an input/output error.",
 	Remedy: remedy.Textf("read the node's log to see how it handled the error"),
 	Apply: func(p *Pass) {
-		p.Discount(func(e record.Event) bool { return endsProcess(e) && assertsOnIOError(e, p.History.Strikes) })
+		p.Discount(func(e record.Event) bool { return assertsOnIOError(e, p.History.Strikes) })
 	},
 }
 
 // assertsOnIOError reports whether an assertion failed while the node's disk returned errors, or later with such an error in its text.
 func assertsOnIOError(e record.Event, strikes []history.Strike) bool {
-	return nodelog.KindOf(e.Log) == nodelog.Assertion && slices.ContainsFunc(strikes, func(s history.Strike) bool {
+	isAssertion := e.Kind == record.AssertionFailed || endsProcess(e) && nodelog.KindOf(e.Log) == nodelog.Assertion
+	return isAssertion && slices.ContainsFunc(strikes, func(s history.Strike) bool {
 		isCause := s.Overlaps(e.At, e.At) || s.Struck() && s.Began <= e.At && strings.Contains(e.Log, "input/output error")
 		return s.Effects.FailsDisks && isCause && slices.Contains(s.Nodes, e.Node)
 	})

@@ -136,6 +136,7 @@ var sparedPowerLoss = &Rule{
 var untestedFailover = &Rule{
 	ID:    "untested-failover",
 	Stage: Remark,
+	Only:  histories,
 	Doc: "If faults on a minority stopped the other nodes' writes, and none lasted until they resumed, no failover was tested. The " +
 		"verdict stays, because a system need not have a failover. A run with a finding, a long outage or unreliable timing gets no " +
 		"such note.",

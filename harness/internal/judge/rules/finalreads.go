@@ -12,7 +12,7 @@ import (
 var everyKeyRead = &Rule{
 	ID:    "every-key-read",
 	Stage: Require,
-	Only:  runs,
+	Only:  clientRuns,
 	Doc: "Before their deadline, the final reads must get to every key with an acknowledged write, and drain every queue. A queue is drained " +
 		"once a dequeue has found it empty, or every acknowledged element has come out.",
 	Remedy:    remedy.Textf("use fewer %s or a lower %s, so that there is less to read", remedy.Set("keys"), remedy.Set("rate")),
@@ -55,7 +55,7 @@ func describeUndrained(queues []*facts.KeyReads) string {
 var undrainedEarlier = &Rule{
 	ID:     "undrained-queues",
 	Stage:  Remark,
-	Only:   runs,
+	Only:   clientRuns,
 	Doc:    "Earlier releases did not always try to drain queues. Such a run keeps its verdict, and gets a note.",
 	Remedy: remedy.Textf("repeat the run with this release"),
 	Apply: func(p *Pass) {

@@ -47,7 +47,7 @@ const EnoughPower record.RuleID = "enough-power"
 var enoughPower = &Rule{
 	ID:    EnoughPower,
 	Stage: Require,
-	Only:  runs,
+	Only:  clientRuns,
 	Doc: fmt.Sprintf("The checker must notice at least %s of the violations that capsize plants in a copy of the history, for each kind that "+
 		"can break a promised or required guarantee. A kind that the run has really shown is exempt. The power is not measured once "+
 		"there is a violation.", prose.Percent(checking.EnoughPower)),

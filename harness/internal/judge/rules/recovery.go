@@ -154,7 +154,7 @@ func unreadLapse(rec facts.Record, unread []*facts.KeyReads) (record.Finding, La
 var recoveredInTime = &Rule{
 	ID:        "recovered-in-time",
 	Stage:     Require,
-	Only:      runs,
+	Only:      clientRuns,
 	Doc:       "After its faults, the target must have reported that every node had recovered before the final reads began.",
 	Remedy:    readLogsAfterHeal,
 	Condition: caughtUp,
@@ -170,6 +170,7 @@ func lacksRecovery(p *Pass) bool { return len(p.History.Strikes) > 0 && !p.Info.
 var recoveryTested = &Rule{
 	ID:    "recovery-tested",
 	Stage: Require,
+	Only:  histories,
 	Doc: "If you require recovers, a fault must have been injected and healed. Without a test of recovery, the history must show that all " +
 		"nodes served writes and reads again.",
 	Remedy:    remedy.Textf("inject a fault with %s, and let the load continue after its heal", remedy.Set("nemesis")),
@@ -196,6 +197,7 @@ const lastFractionOfLoad = 10
 var availableAtEnd = &Rule{
 	ID:    "available-at-end",
 	Stage: Require,
+	Only:  histories,
 	Doc: fmt.Sprintf("The system must work at the end of the run. If the run has neither a test of recovery nor a successful final read, an "+
 		"operation must have succeeded in the last %s of the load.", prose.Percent(1.0/lastFractionOfLoad)),
 	Remedy:    readLogsAfterHeal,

@@ -25,6 +25,8 @@ type Rule struct {
 	// OfHistory marks a rule that needs nothing but the workload's history. It applies again to each history that [Pass.Recheck] gets,
 	// and comes before the rules that need [State].Metrics.
 	OfHistory bool
+	// OfPrefix marks another rule of the stage Detect whose findings stand however the run continues, so that they can end it early.
+	OfPrefix bool
 	// Only is nil if the rule applies to every record.
 	Only *Scope
 	// After has the rules of the same stage whose reports this rule sees, together with those that they see. It sees no others.
@@ -64,6 +66,9 @@ type Scope struct {
 var (
 	runs         = &Scope{"runs", func(f *facts.Facts) bool { return f.IsRun() }}
 	imports      = &Scope{"imported histories", func(f *facts.Facts) bool { return !f.IsRun() }}
+	clientRuns   = &Scope{"runs with capsize's own clients", func(f *facts.Facts) bool { return f.IsRun() && f.Info.Tests == nil }}
+	histories    = &Scope{"histories of clients", func(f *facts.Facts) bool { return f.Info.Tests == nil }}
+	ownTests     = &Scope{"a project's own tests", func(f *facts.Facts) bool { return f.Info.Tests != nil }}
 	applications = &Scope{"applications", func(f *facts.Facts) bool { return f.Info.Application != nil }}
 )
 

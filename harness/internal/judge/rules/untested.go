@@ -18,8 +18,8 @@ import (
 // This file judges recovery without a test of recovery: in the histories of other tools, and in the runs of earlier releases. The only
 // evidence is then the end of the history.
 
-var withoutRecoveryTest = &Scope{"histories without a test of recovery", func(f *facts.Facts) bool {
-	return f.Info.Recovery == nil && !f.UnderLoad().EndedBroken
+var withoutRecoveryTest = &Scope{"histories of clients without a test of recovery", func(f *facts.Facts) bool {
+	return histories.Includes(f) && f.Info.Recovery == nil && !f.UnderLoad().EndedBroken
 }}
 
 var outageInHistory = &Rule{
