@@ -45,7 +45,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if p, err = a.runner.Prepare(c.Context(), p); err != nil {
+			if p, err = a.runner.PrepareForClients(c.Context(), p); err != nil {
 				return err
 			}
 			run, err := a.runner.Resolve(p)

@@ -112,6 +112,8 @@ func (p Plan) commands() (lines []string) {
 		switch value := key.In(&p).Interface().(type) {
 		case Checks:
 			lines = append(lines, value.commands()...)
+		case TestCommands:
+			lines = append(lines, value.commands()...)
 		case string:
 			lines = append(lines, key.Name+": "+strings.TrimSpace(value))
 		default:

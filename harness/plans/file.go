@@ -264,6 +264,8 @@ func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) err
 		*field, err = f.accepted(value)
 	case *Checks:
 		*field, err = f.checks(value)
+	case *TestCommands:
+		*field, err = f.tests(value)
 	case *Roles:
 		*field, err = f.roles(value)
 	case *[]nemesis.Line:

@@ -33,8 +33,10 @@ func (p Plan) hasTimeFor(standard nemesis.Standard) bool {
 	return p.TimeLimit == 0 || p.TimeLimit >= standard.ShortestTime()
 }
 
-// isProject reports whether a plan is that of a Compose project whose members are known.
-func (p Plan) isProject(about harness.About) bool { return p.IsCompose() && len(about.Roles) > 0 }
+// isProject reports whether a plan is that of a Compose project whose members are known, and to which capsize's clients connect.
+func (p Plan) isProject(about harness.About) bool {
+	return p.IsCompose() && len(about.Roles) > 0 && len(about.Tests) == 0
+}
 
 // briefProjectFaults returns the faults of a Compose project whose time limit is too short for the standard faults. They include a power
 // loss, because a Compose file often trades durability for speed without saying so.
@@ -57,6 +59,9 @@ func briefProjectFaults(about harness.About) string {
 // and the usual plan.
 func (c Parts) withStandardFaults(p, usual Plan, target harness.Target) (Plan, Plan) {
 	about := harness.AboutOf(target)
+	if len(about.Tests) > 0 {
+		return p.Under(Plan{Nemesis: usual.Nemesis}), usual
+	}
 	standard := nemesis.NewStandard(harness.Test{Target: target, Runtime: p.Runtime, Nodes: cmp.Or(p.Nodes, usual.Nodes)})
 	isProject := p.isProject(about)
 	prefersStandard := func(timing Plan) bool {

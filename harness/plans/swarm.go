@@ -31,6 +31,9 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 		test.Nodes = max(given.Nodes, 0)
 	}
 	test = nemesis.Search(test)
+	if len(given.Tests) > 0 { // which decide the rest themselves
+		return Plan{Rate: test.Rate, Tuning: test.Tuning.String()}
+	}
 	serving := harness.AboutOf(target).Roles.CountServing(test.Nodes) // which is what a plan counts as its nodes
 	p := Plan{
 		Nodes: serving, Concurrency: strconv.Itoa(test.Concurrency/serving) + "n", Rate: test.Rate, TimeLimit: test.TimeLimit,
@@ -87,7 +90,7 @@ func (c Parts) withinReach(chosen, p Plan) Plan {
 // workload and the load. p is the plan with all other values.
 func (c Parts) withDrawnData(chosen string, p Plan, target harness.Target) string {
 	workload, err := c.Workload(p.workloadToRun())
-	if err != nil || chosen == "" { // the error is reported when the plan becomes a test
+	if err != nil || chosen == "" || len(p.Tests) > 0 { // the error is reported when the plan becomes a test
 		return chosen
 	}
 	drawn := nemesis.Search(harness.Test{

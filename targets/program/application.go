@@ -88,46 +88,50 @@ func checkListeners(listeners []inspect.Listener) error {
 }
 
 // observeDependencies makes the roles without clients wait for their ports and report their leaders, as far as the plan knows those.
-func (t *composeTarget) observeDependencies(p *project.Project, roles []nodes.Role) error {
-	for i := 1; i < len(t.roles); i++ {
+// roles begins with one for each of the members.
+func (c composeProject) observeDependencies(p *project.Project, members harness.Roles, roles []nodes.Role) error {
+	for i, member := range members {
 		role := &roles[i]
-		if slices.ContainsFunc(role.Nodes, func(node string) bool { return t.choices.ListenerOf(node).Port == 0 }) {
+		if slices.ContainsFunc(role.Nodes, func(node string) bool { return c.choices.ListenerOf(node).Port == 0 }) {
 			continue
 		}
-		role.Spec.Ready = t.opensItsPort
-		if !t.roles[i].HasLeader {
+		role.Spec.Ready = c.opensItsPort
+		if !member.HasLeader {
 			continue
 		}
-		if err := t.reportLeaders(p, role); err != nil {
+		if err := c.reportLeaders(p, role); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *composeTarget) opensItsPort(ctx context.Context, n *nodes.Node) error {
+func (c composeProject) opensItsPort(ctx context.Context, n *nodes.Node) error {
 	listeners, err := n.Listeners(ctx)
-	if port := t.choices.ListenerOf(n.Name()).Port; err == nil && !slices.Contains(listening.Reachable(listeners), port) {
+	if port := c.choices.ListenerOf(n.Name()).Port; err == nil && !slices.Contains(listening.Reachable(listeners), port) {
 		return fmt.Errorf("it does not listen on port %d", port)
 	}
 	return err
 }
 
 // reportLeaders takes only the requests about replication from a datastore's protocol, so nothing is written beside the application's data.
-func (t *composeTarget) reportLeaders(p *project.Project, role *nodes.Role) error {
-	first := t.choices.ListenerOf(role.Nodes[0])
+func (c composeProject) reportLeaders(p *project.Project, role *nodes.Role) error {
+	first := c.choices.ListenerOf(role.Nodes[0])
 	protocol, err := leaderProtocol(first.Protocol)
 	if err != nil {
 		return err
 	}
 	for _, node := range role.Nodes {
-		p.Container(node).ClientPort = t.choices.ListenerOf(node).Port
+		p.Container(node).ClientPort = c.choices.ListenerOf(node).Port
 	}
 
 	login := inspect.LoginOf(p, protocol.Family, role.Nodes)
 	own := protocol.Spec(nodes.Access{Port: first.Port, User: login.User, Password: login.Password, Database: login.Database})
 	role.Spec.Ports = append([]int{first.Port}, own.Ports...)
 	role.Spec.Leader = own.Leader
+	if len(c.choices.Tests) > 0 { // the version says which known bugs are fixed
+		role.Spec.Version = own.Version
+	}
 	role.Spec.Leaders = func(ctx context.Context, n *nodes.Node) ([]string, error) {
 		if own.Leaders != nil {
 			if names, err := own.Leaders(ctx, n); err != nil || len(names) > 0 {

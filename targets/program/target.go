@@ -54,6 +54,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 	case len(p.WaitFor) > 0 || p.ManualRecovery != "":
 		return nil, advice.Refuse(`%s and "manual_recovery" apply only to a Compose project`, remedy.Set("wait-for")).
 			Try("name a Compose file, or remove them")
+	case len(p.Tests) > 0:
+		return nil, advice.Refuse("tests run in the services of a Compose project, but the plan has none").
+			Try(`describe the servers in a Compose file and name it with "compose", or remove "tests"`)
 	case len(p.Roles) > 0:
 		return newRoleSet(p)
 	}

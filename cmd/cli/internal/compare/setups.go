@@ -66,7 +66,7 @@ func (m *comparison) chooseSetups(ctx context.Context) ([]*setup, error) {
 		flags.Workload = cmp.Or(m.Conditions.Workload, m.Use.workloadFor(m.runner.Parts, s.plan.Target))
 		s.plan = flags.Under(s.plan)
 		var err error
-		if s.plan, err = m.runner.Prepare(ctx, s.plan); err != nil {
+		if s.plan, err = m.runner.PrepareForClients(ctx, s.plan); err != nil {
 			return nil, err
 		}
 		if err := m.completeSetup(ctx, s); err != nil {

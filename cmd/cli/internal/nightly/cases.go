@@ -47,6 +47,8 @@ func Tests(ctx context.Context, r *runner.Runner, repeated []plans.Repeated) (_ 
 		return nil, err
 	}
 
+	// The short run beside a swarm was planned before the inspection. Its time and its kills do not suit a project's own tests.
+	repeated = slices.DeleteFunc(repeated, func(plan plans.Repeated) bool { return plan.Seldom && len(plan.Tests) > 0 })
 	cases := make([]Test, len(repeated))
 	for i, plan := range repeated {
 		name := cmp.Or(plan.Target, plan.Run.Name())

@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
@@ -15,7 +16,7 @@ func (r *Runner) inspect(ctx context.Context, p plans.Plan) (plans.Plan, error) 
 	if !p.IsCompose() {
 		return p, nil
 	}
-	server := string(p.Server().Text())
+	server := fmt.Sprint(string(p.Server().Text()), p.AllowsTests())
 	if found, isKnown := r.inspections[server]; isKnown {
 		return found.ApplyTo(p), nil
 	}

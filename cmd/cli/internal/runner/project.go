@@ -3,10 +3,12 @@ package runner
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/deploy/buildscript"
 	"github.com/capsize-dev/capsize/internal/host/git"
@@ -26,6 +28,16 @@ func (r *Runner) Prepare(ctx context.Context, p plans.Plan) (plans.Plan, error) 
 		return p, err
 	}
 	return r.inspect(ctx, p)
+}
+
+// PrepareForClients is [Runner.Prepare] for a command that needs capsize's own clients, even if a Compose project has test commands.
+func (r *Runner) PrepareForClients(ctx context.Context, p plans.Plan) (plans.Plan, error) {
+	if len(p.Tests) > 0 {
+		return p, advice.Refuse(`this command needs capsize's own clients, but the plan has "tests"`).Try("name the plan's Compose file instead")
+	}
+	p.Given = maps.Collect(maps.All(p.Given))
+	p.Given["tests"] = true
+	return r.Prepare(ctx, p)
 }
 
 // runBuildScript notes the commit of the user's repository, and runs the plan's build script unless this command has already run it.

@@ -22,6 +22,9 @@ func Draw(f harness.Finding, run harness.Results, leaders []TimelineRow, width, 
 	if check := InvariantOf(f, run); check != nil {
 		return DrawFailure(check.Failure, width, most, st)
 	}
+	if IsOwnFailure(f) {
+		return DrawOwnFailure(f, run.Faults, width, most)
+	}
 	if len(f.Ops) == 0 {
 		return StackOf(f, width, most)
 	}

@@ -57,7 +57,7 @@ func judgement(r harness.Results) string {
 	f, target := r.Findings[0], cmp.Or(layout.TargetName(r.Target), "the history")
 	broken := func(all []harness.Guarantee) string { return layout.Clean(string(f.Breaks(all)), 40) }
 	switch {
-	case figure.InvariantOf(f, r) != nil:
+	case figure.InvariantOf(f, r) != nil, figure.IsOwnFailure(f):
 		return strings.TrimSuffix(layout.Sentence(f.Explanation), ".")
 	case f.Required:
 		return violates(broken(r.Require.Guarantees)) + ", which you required"

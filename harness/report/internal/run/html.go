@@ -123,6 +123,9 @@ func PageOf(in figure.Input) Page {
 		p.Headline = p.Story.Title
 		p.MoreWrong = max(len(r.WrongOps())-len(p.Stories), 0)
 		p.Cycle, p.Stack = figure.CycleOf(r.Findings[0]), figure.StackOf(r.Findings[0], 120, figure.MaxStack)
+		if figure.IsOwnFailure(r.Findings[0]) {
+			p.Stack = figure.DrawOwnFailure(r.Findings[0], r.Faults, 120, figure.MaxStack)
+		}
 		p.KnownBugs = knownBugsOf(r)
 		p.InvariantsFirst = figure.InvariantOf(r.Findings[0], r) != nil
 	}

@@ -112,7 +112,7 @@ func verdictSteps(in figure.Input) []step {
 	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
-		steps = append(steps, stepf("collect more operations with a longer %s, or try another --seed", remedy.Set("time-limit")))
+		steps = append(steps, stepf("collect more %ss with a longer %s, or try another --seed", OperationNoun(r), remedy.Set("time-limit")))
 	}
 	return append(steps, heldSteps(in)...)
 }
@@ -175,6 +175,9 @@ func unknownSteps(in figure.Input) []step {
 			Command: cmdline.New("doctor").String(),
 		})
 		break
+	}
+	if in.Info.Tests != nil { // the errors of its operations are exit codes
+		return steps
 	}
 	return append(steps, errorSteps(in)...)
 }
@@ -239,6 +242,7 @@ const (
 
 	labelSimulate      = "Find it in simulation, to replay and explain it"
 	labelWithoutFaults = "Run the control: the same load without faults"
+	labelAddCrashes    = "Add kills and power losses, which were not tested"
 	labelFindCause     = "Find what causes it"
 	labelDebug         = "Watch it in a debugger"
 	labelTestFix       = "Test a fix"
@@ -253,6 +257,7 @@ func pageCommands(in figure.Input) []layout.Fact {
 			layout.Fact{Label: LabelShrink, Text: layout.SuggestedCommand(repro.As("shrink"))})
 	}
 	list = append(list, layout.Fact{Label: labelWithoutFaults, Text: layout.RecordedCommand(controlCommand(in))})
+	list = append(list, layout.Fact{Label: labelAddCrashes, Text: layout.RecordedCommand(crashCommand(in.Results, ""))})
 	if canSimulate(in) {
 		list = append(list, layout.Fact{Label: labelSimulate, Text: layout.SuggestedCommand(simulateCommand(in))})
 	}

@@ -129,6 +129,9 @@ func evidenceLines(in figure.Input, options layout.TextOptions, limits textLayou
 
 	p.warnings(r)
 	isStanding := func(note string) bool {
+		if note == rules.UntestedCrashes.String() {
+			return crashCommand(r, options.Rerun) != ""
+		}
 		return slices.ContainsFunc(caveatsOf(in), func(c caveat) bool { return c.note == note })
 	}
 	remarks = slices.Concat(remarks, p.notes(r, slices.DeleteFunc(slices.Clone(r.Notes), isStanding)))
@@ -193,6 +196,10 @@ func (p *printer) scope(in figure.Input, options layout.TextOptions) {
 		}
 		advice := remedy.Textf("%s; use %s", prose.And(untested), remedy.Set("runtime", runtime))
 		p.Labelled("untested", p.Reword(advice.String(), advice))
+	}
+	if command := crashCommand(r, options.Rerun); command != "" {
+		p.Labelled("untested", "kills and power losses; to add them:")
+		p.Indented(layout.LabelWidth, p.Command(command))
 	}
 	if control := controlCommand(in); control != "" && canSimulate(in) { // otherwise it is the next step
 		p.Pasteable(labelControl, p.Command(control))

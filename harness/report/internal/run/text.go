@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -135,6 +136,9 @@ func Brief(r harness.Results) string {
 		if figure.IsApplication(r) { // its data may be unchecked, or stale as promised
 			text = "no violations in " + harness.Counted(r.Ops.Total, "request")
 		}
+		if r.Workload == testcommand.Workload {
+			text = "no failures in " + harness.Counted(r.Ops.Total, OperationNoun(r))
+		}
 		if n := len(figure.InjectedFaults(r.Faults)); n > 0 {
 			text += " under " + harness.Counted(n, "fault")
 		}
@@ -217,7 +221,7 @@ func Short(r harness.Results) string {
 	case r.Verdict == harness.Valid && r.LongOutage != nil:
 		return harness.Counted(r.Ops.Total, "operation") + ", with a long outage"
 	case r.Verdict == harness.Valid:
-		return harness.Counted(r.Ops.Total, "operation")
+		return harness.Counted(r.Ops.Total, OperationNoun(r))
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return nameAndCount(r.Findings[0])
 	}

@@ -8,10 +8,12 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/series/faultset"
 	"github.com/capsize-dev/capsize/internal/series/runcount"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
@@ -57,6 +59,9 @@ type Runs struct {
 
 	threads harness.ThreadLimit // of any of the runs
 
+	workload        string // of the latest run
+	crashesUntested int    // runs of a project's own tests that stopped no node
+
 	failedOver, stalled bool // in some run, other nodes took over during a fault, or never did
 }
 
@@ -91,6 +96,7 @@ func (r *Runs) Add(run Run) (needless Run) {
 			r.places = harness.Places{}
 		}
 		r.places.Add(run.Results)
+		r.addWorkload(run.Results)
 		r.addSpread(run.Results.Spread)
 		r.addUnsimulated(run)
 		r.threads = cmp.Or(r.threads, run.Results.Threads)
@@ -121,6 +127,13 @@ func (r *Runs) addSpread(spread *harness.FailureSpread) {
 		r.spread = spread
 	default:
 		r.spread = new(harness.FailureSpread(impact.Grid(*r.spread).Join(impact.Grid(*spread))))
+	}
+}
+
+func (r *Runs) addWorkload(res harness.Results) {
+	r.workload = cmp.Or(res.Workload, r.workload)
+	if run.LeavesCrashesUntested(res) {
+		r.crashesUntested++
 	}
 }
 
@@ -229,6 +242,13 @@ func (r *Runs) Together() harness.Results {
 	}
 	if places := r.places.Text(r.tally.Total()); places != "" {
 		res.Notes = append(res.Notes, places)
+	}
+	if r.workload == testcommand.Workload {
+		res.Workload = r.workload
+	}
+	if r.crashesUntested > 0 && r.crashesUntested >= r.Count(exitcode.Valid) {
+		res.Notes = append(res.Notes, rules.UntestedCrashes.String())
+		res.AdviceParts = append(res.AdviceParts, rules.UntestedCrashes)
 	}
 	if r.tally.NoVerdict() > 0 {
 		res.Notes = append(res.Notes, r.tally.Counts.String()+": "+r.reasons())

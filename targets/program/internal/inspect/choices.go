@@ -12,11 +12,12 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
-// Choices say how a project is tested. They are the keys connect, members, wait_for and data of a plan, by node.
+// Choices say how a project is tested. They are the keys connect, members, wait_for, data and tests of a plan, by node.
 type Choices struct {
 	project *project.Project
 
@@ -28,6 +29,8 @@ type Choices struct {
 	Data map[string][]string
 	// Listeners has the ports of the members to which no clients connect, as far as they are known.
 	Listeners []Listener
+	// Tests are the project's own commands. With them, Connect is empty.
+	Tests []testcommand.Command
 
 	entrypoint []string // that replaces the one of the nodes of Connect
 }
@@ -56,6 +59,9 @@ func ReadChoices(p plans.Plan, of *project.Project) (c Choices, err error) {
 		c.Members = c.inOrder(c.Members, c.Connect)
 	}
 	if c.Jobs, err = c.readJobs(p.WaitFor); err != nil {
+		return c, err
+	}
+	if c.Tests, err = c.readTests(p.Tests); err != nil {
 		return c, err
 	}
 	return c, checkManualRecovery(p.ManualRecovery)
@@ -151,9 +157,12 @@ func (c Choices) IsComplete() bool {
 
 // ApplyTo records the choices in a clone of the project, whose images have been prepared.
 func (c Choices) ApplyTo(p *project.Project) {
+	p.AwaitsSetup = c.awaitsSetup()
 	for _, container := range p.Containers {
 		container.IsMember = slices.Contains(c.Members, container.Node)
 		container.IsJob = slices.Contains(c.Jobs, container.Node)
+		container.RunsTests = c.runsTests(container.Node)
+		container.SparedBy = c.SparedBy(container.Node)
 	}
 	for _, container := range p.Containers {
 		dirs := c.Data[container.Node]
@@ -179,14 +188,16 @@ func (c Choices) Roles() harness.Roles {
 	return roles
 }
 
-// groupMembers returns roles without names, of which the first has the nodes of Connect.
-func (c Choices) groupMembers(belongTogether func(a, b string) bool) harness.Roles {
-	roles := harness.Roles{{Nodes: c.Connect, ServesClients: true}}
+// groupMembers returns roles without names, of which the first has the nodes of Connect, if there are any.
+func (c Choices) groupMembers(belongTogether func(a, b string) bool) (roles harness.Roles) {
+	if len(c.Connect) > 0 {
+		roles = harness.Roles{{Nodes: c.Connect, ServesClients: true}}
+	}
 	for _, node := range c.Members {
 		if slices.Contains(c.Connect, node) {
 			continue
 		}
-		others := roles[1:]
+		others := roles[min(len(c.Connect), 1):]
 		if i := slices.IndexFunc(others, func(role harness.Role) bool { return belongTogether(role.Nodes[0], node) }); i >= 0 {
 			others[i].Nodes = append(others[i].Nodes, node)
 		} else {

@@ -102,7 +102,7 @@ func (in *inspection) failoverOf(c choice) (longest time.Duration) {
 			longest = max(longest, cmp.Or(s.facts.Failover, s.datastore.Family.About.Failover))
 		}
 	}
-	if c.connect[0].facts == nil && longest <= quickFailover {
+	if (len(c.connect) == 0 || c.connect[0].facts == nil) && longest <= quickFailover {
 		return 0
 	}
 	return max(longest, quickFailover)
@@ -115,7 +115,9 @@ func (in *inspection) choicesOf(c choice) Choices {
 	choices.Connect = namesOf(c.connect)
 	choices.Ports = c.ports
 	choices.Members = namesOf(c.members)
-	choices.Jobs = namesOf(in.where(func(s *server) bool { return s.hasFinished() && !slices.Contains(c.members, s) }))
+	choices.Jobs = namesOf(in.where(func(s *server) bool {
+		return s.hasFinished() && !slices.Contains(c.members, s) && !in.Choices.isTheTest(s.Node)
+	}))
 	choices.Data = maps.Clone(choices.Data)
 	choices.Listeners = in.listenersOf(c)
 
@@ -173,7 +175,12 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	if c.entry != "" {
 		lines = append(lines, "entry: "+c.entry)
 	}
-	lines = append(lines, "data: "+in.describeData(choices))
+	return append(lines, in.summarizeProject(c, choices, append(in.applicationNotes(c), doubts...))...)
+}
+
+// summarizeProject returns the lines that do not depend on the clients, with some further notes.
+func (in *inspection) summarizeProject(c choice, choices Choices, notes []string) []string {
+	lines := []string{"data: " + in.describeData(choices)}
 	if others := in.where(func(s *server) bool { return !slices.Contains(c.members, s) }); len(others) > 0 {
 		lines = append(lines, "left alone: "+in.describeOthers(others))
 	}
@@ -186,7 +193,7 @@ func (in *inspection) summarize(c choice, facts product.Facts, choices Choices, 
 	if ignored := in.Loaded.IgnoredKeys(); len(ignored) > 0 {
 		lines = append(lines, "ignored: "+strings.Join(ignored, ", "))
 	}
-	for _, note := range slices.Concat(in.Loaded.Notes, in.engineNotes(), in.dataNotes(c, choices), in.jobNotes(), in.applicationNotes(c), doubts) {
+	for _, note := range slices.Concat(in.Loaded.Notes, in.engineNotes(), in.dataNotes(c, choices), in.jobNotes(), notes) {
 		lines = append(lines, "note: "+note)
 	}
 	return lines
@@ -300,6 +307,8 @@ func (in *inspection) describeOthers(others []*server) string {
 	var texts []string
 	for _, s := range others {
 		switch {
+		case in.Choices.isTheTest(s.Node):
+			texts = append(texts, s.Node+" (the test)")
 		case s.hasFinished():
 			texts = append(texts, s.Node+" (a job)")
 		case s.seen.HasExited:

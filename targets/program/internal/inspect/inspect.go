@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/targets/internal/sdk"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
@@ -70,6 +71,9 @@ type inspection struct {
 	cluster   *nodes.Cluster
 	network   trafficMeter
 	try       func(context.Context, *front) // see [inspection.sendRequests]
+
+	foundTests    plans.TestCommands // in the containers' files
+	notExecutable []string           // the files there that would be tests
 }
 
 // hostTimeout limits each call that only depends on the engine or on an agent, so that one that hangs cannot block the command forever.
@@ -80,6 +84,9 @@ func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 	in := &inspection{Request: r, project: r.Loaded.Clone(), references: referencesIn(r.Loaded.Project)}
 	in.try = in.sendRequests
 	if _, err := serviceimage.Prepare(ctx, in.project, r.Runtime, r.Progress); err != nil {
+		return plans.Inspection{}, err
+	}
+	if err := in.findTests(ctx); err != nil {
 		return plans.Inspection{}, err
 	}
 	runtimesetup.Run(ctx, r.Runtime, r.Progress)
@@ -98,6 +105,9 @@ func Inspect(ctx context.Context, r Request) (_ plans.Inspection, err error) {
 		return plans.Inspection{}, err
 	}
 	in.refreshFacts(ctx)
+	if len(in.Choices.Tests) > 0 {
+		return in.concludeTests(ctx)
+	}
 	in.shareListener(ctx)
 	in.followToHTTPS(ctx)
 	c, err := in.choose(ctx)
@@ -120,15 +130,16 @@ func (in *inspection) start(ctx context.Context) (harness.Cluster, error) {
 		Redact:    secret.New().RedactLog,
 	}}
 	in.Choices.ApplyTo(running)
+	sdk.Equip(running)
 	for _, c := range running.Containers {
 		c.IsMember = true
 		c.ClientPort = 0
 		role.Nodes = append(role.Nodes, c.Node)
 	}
 
-	if in.Plan.StartTimeout > 0 {
+	if in.Plan.StartTimeout > 0 || running.AwaitsSetup {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, in.Plan.StartTimeout)
+		ctx, cancel = context.WithTimeout(ctx, cmp.Or(in.Plan.StartTimeout, entryTimeout))
 		defer cancel()
 	}
 	cluster, err := nodes.StartRoles(ctx, in.Host, harness.Env{Progress: in.Progress}, []nodes.Role{role})
@@ -213,6 +224,8 @@ func (in *inspection) isSettled(s *server) bool {
 	listens := len(s.seen.Ports) > 0
 	opensDeclared := slices.ContainsFunc(declaredPorts(s.Container), func(port int) bool { return slices.Contains(s.seen.Ports, port) })
 	switch {
+	case in.isSettledForTests(s):
+		return true
 	case in.isAwaited(s) && !s.seen.HasExited:
 		return waited > cmp.Or(in.Plan.StartTimeout, jobTimeout)
 	case s.seen.HasExited, in.isIgnored(s), isIdle(s.Container) && !listens:
@@ -239,7 +252,7 @@ func (in *inspection) isSettled(s *server) bool {
 		return waited > cmp.Or(in.Plan.StartTimeout, datastoreTimeout+in.joinTime())
 	case !opensDeclared && len(declaredPorts(s.Container)) > 0 && s.webPort() == 0 && !isProxy(s.Container):
 		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
-	case !listens && len(in.Choices.Connect) == 0 && !slices.ContainsFunc(in.servers, in.isApplication):
+	case !listens && len(in.Choices.Connect)+len(in.Choices.Tests) == 0 && !slices.ContainsFunc(in.servers, in.isApplication):
 		return waited > cmp.Or(in.Plan.StartTimeout, portTimeout)
 	case in.mayBeJob(s):
 		return waited > portTimeout // not the start timeout, which a worker would always use up
@@ -270,7 +283,7 @@ func (in *inspection) isExcluded(s *server) bool {
 
 // isIgnored reports whether a server is a tool that the plan does not name.
 func (in *inspection) isIgnored(s *server) bool {
-	return in.isTool(s.Container) && !in.Choices.names(s.Node)
+	return in.isTool(s.Container) && !in.Choices.names(s.Node) && !in.Choices.runsTests(s.Node)
 }
 
 // expectsDatastore reports whether a server's programs, or the other services with its stem, suggest a datastore to which clients may

@@ -44,6 +44,7 @@ func (in *inspection) isAwaited(s *server) bool { return slices.Contains(in.Choi
 // mayBeJob reports whether a server is running, and nothing shows that it is meant to keep running.
 func (in *inspection) mayBeJob(s *server) bool {
 	isLasting := len(s.seen.Ports) > 0 || s.Restart.AfterSuccess || isIdle(s.Container) || in.Choices.names(s.Node)
+	isLasting = isLasting || in.Choices.runsTests(s.Node) || in.Choices.awaitsSetup()
 	isWorker := looksLikeWorker(s.Container) && slices.ContainsFunc(in.servers, in.isWebService)
 	return !s.seen.HasExited && !isLasting && !isWorker && !in.isIgnored(s)
 }
@@ -60,7 +61,7 @@ func (in *inspection) forgetFacts() {
 // needs only the services that it names.
 func (in *inspection) hasFailed(s *server) bool {
 	isNeeded := in.isAwaited(s) || !in.isIgnored(s) && !(in.Choices.IsComplete() && in.isExcluded(s))
-	return s.seen.HasExited && s.seen.ExitCode != 0 && isNeeded
+	return s.seen.HasExited && s.seen.ExitCode != 0 && isNeeded && !in.Choices.isTheTest(s.Node)
 }
 
 // checkNoneFailed returns an error if a service has failed, or if a job is unfinished. What is left would be another cluster than the one

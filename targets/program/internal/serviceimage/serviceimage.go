@@ -105,6 +105,7 @@ func prepareInEngine(ctx context.Context, p *project.Project, progress func(stri
 		}
 		image := imagecache.Convert(config)
 		image.Ref = found.Name
+		image.Architecture = inspected.Architecture
 		c.SetImage(image)
 		return nil
 	})

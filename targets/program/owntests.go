@@ -1,0 +1,161 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/exemption"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
+	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/targets/internal/builtin"
+	"github.com/capsize-dev/capsize/targets/internal/lockstep"
+	"github.com/capsize-dev/capsize/targets/internal/sdk"
+	"github.com/capsize-dev/capsize/targets/nodes"
+	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
+	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
+)
+
+// testsTarget is a Compose project whose own tests are the workload, and whose members are known.
+type testsTarget struct {
+	composeProject
+	roles harness.Roles
+}
+
+// withOwnTests returns the target of a plan with the key "tests".
+func (c composeProject) withOwnTests() (harness.Target, error) {
+	if key := c.plan.ClientKey(); key != "" {
+		return nil, advice.Refuse(`%q cannot be used with "tests", which replace capsize's own clients and checks`, key).
+			Try("remove one of them from the plan or the command line")
+	}
+	if len(c.choices.Members) == 0 {
+		return c, nil
+	}
+	t := &testsTarget{composeProject: c, roles: c.choices.TestRoles()}
+	return t, c.checkNodeCount(t.roles)
+}
+
+// SecretVariables returns the environment variables whose values a run must keep out of its output.
+func (t *testsTarget) SecretVariables() []string { return secret.NamesInEnv(t.plan.Env) }
+
+// About recommends a run that is long enough for drivers which take tens of seconds. Its first faults come soon, because some take less.
+func (t *testsTarget) About() harness.About {
+	about := t.composeProject.About()
+	about.Tests = t.choices.Tests
+	about.Roles = t.roles
+	about.Prototype = nodes.Spec{}.Prototype
+	about.Failover = t.plan.Failover
+	about.KnownBugs = t.choices.KnownBugs(builtin.Protocols())
+	if slices.Contains(about.Runtimes, harness.VirtualRuntime) {
+		about.Settings = lockstep.Settings
+	}
+	about.Recommended = harness.Recommendation{
+		Workload: testcommand.Workload, Nemesis: t.defaultFaults(), Nodes: len(t.roles[0].Nodes),
+		Concurrency: "4", Rate: 4, TimeLimit: time.Minute, OpTimeout: 5 * time.Minute, Interval: 5 * time.Second, Duration: 2 * time.Second,
+	}
+	return about
+}
+
+// defaultFaults leaves out the faults that would find no node to hit.
+func (t *testsTarget) defaultFaults() string {
+	exposedTo := func(class exemption.Set) int {
+		return len(slices.DeleteFunc(slices.Clone(t.choices.Members), func(node string) bool { return t.choices.SparedBy(node).Has(class) }))
+	}
+	faults := slices.DeleteFunc(strings.Split(testcommand.DefaultFaults, "+"), func(fault string) bool {
+		if fault == "pause" {
+			return exposedTo(exemption.Pause) == 0
+		}
+		return exposedTo(exemption.Network) < 2
+	})
+	return cmp.Or(strings.Join(faults, "+"), "none")
+}
+
+// Build gets the images, and looks for executables that cannot report their assertions.
+func (t *testsTarget) Build(ctx context.Context, runtime string, progress func(string)) (harness.Servers, error) {
+	p := t.loaded.Clone()
+	servers, err := prepareImages(ctx, p, cmp.Or(runtime, harness.ContainerRuntime), progress)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range p.Containers {
+		server := servers[c.Node]
+		if server.WithoutAssertions, err = findCompiledOut(ctx, c); err != nil {
+			return nil, err
+		}
+		if server.WithoutAssertions != "" {
+			servers = withServer(servers, c.Node, server)
+		}
+	}
+	return servers, nil
+}
+
+func withServer(servers harness.Servers, node string, server harness.Executable) harness.Servers {
+	if servers == nil {
+		servers = harness.Servers{}
+	}
+	servers[node] = server
+	return servers
+}
+
+// compiledOut has the results of [findCompiledOut] by [scannedKey], because each run of a search builds its target again.
+var compiledOut sync.Map
+
+type scannedKey struct{ node, image string }
+
+// findCompiledOut returns the path of an executable whose SDK is compiled out, or "".
+func findCompiledOut(ctx context.Context, c *project.Container) (found string, err error) {
+	key := scannedKey{c.Node, c.Resolved.Ref + c.Resolved.Path}
+	if known, isKnown := compiledOut.Load(key); isKnown {
+		return known.(string), nil
+	}
+
+	roots := []string{"/opt/antithesis", "/usr/local/bin"}
+	if args := inspect.LaunchOf(c).Args; len(args) > 0 && strings.Contains(args[0], "/") {
+		program := args[0]
+		if !path.IsAbs(program) {
+			program = path.Join("/", cmp.Or(c.WorkingDir, c.Resolved.WorkingDir), program)
+		}
+		roots = append(roots, program)
+	}
+	err = serviceimage.Walk(ctx, c, roots, func(name string, mode fs.FileMode, content io.Reader) error {
+		if found != "" || mode&0o111 == 0 || inspect.IsDatastoreProgram(name, builtin.Protocols()) {
+			return nil
+		}
+		isCompiledOut, err := sdk.IsCompiledOut(content)
+		if isCompiledOut {
+			found = name
+		}
+		return err
+	})
+	if err == nil {
+		compiledOut.Store(key, found)
+	}
+	return found, err
+}
+
+// Start starts the project as Compose would, and returns when it is ready for its tests.
+func (t *testsTarget) Start(ctx context.Context, env harness.Env) (harness.Cluster, error) {
+	env.Runtime = cmp.Or(env.Runtime, harness.ContainerRuntime)
+	host, env := hostFor(env)
+	p, err := t.place(ctx, env)
+	if err != nil {
+		return nil, err
+	}
+
+	secrets := secret.New(t.SecretVariables()...)
+	roles := rolesWithoutClients(p, t.roles, secrets)
+	if err := t.observeDependencies(p, t.roles, roles); err != nil {
+		return nil, err
+	}
+	cluster, err := nodes.StartRoles(ctx, host, env, roles)
+	return cluster, secrets.Error(explainRefusal(err))
+}
