@@ -40,6 +40,10 @@ type Run struct {
 	Checkout harness.Checkout `json:"checkout,omitzero"`
 	// LeftOut says which operations of the workload the run did not use.
 	LeftOut string `json:"left_out,omitempty"`
+	// Met and Unmet have a line for each Sometimes or Reachable assertion that the run has met, or has only declared. They may leave out
+	// what an earlier run of the night has already said.
+	Met   string `json:"met,omitempty"`
+	Unmet string `json:"unmet,omitempty"`
 	// Unsimulated describes the first thing that the server did and the simulator cannot reproduce.
 	Unsimulated string `json:"unsimulated,omitempty"`
 	// Threads is that of [harness.Results].

@@ -50,6 +50,8 @@ type Night struct {
 	Threaded []Run `json:"threaded,omitempty"`
 	// LeftOut holds the first run of each target that left out an operation.
 	LeftOut []Run `json:"left_out,omitempty"`
+	// NeverMet has the places that a target has declared, and that no run has reached.
+	NeverMet []NeverMet `json:"never_met,omitempty"`
 	// Undecided is empty, because Reasons includes such runs. Earlier releases excused them, and listed them here.
 	Undecided []Reason `json:"undecided,omitempty"`
 	// Groups separates the runs of each of New, Known and Inconclusive by their likely cause.
@@ -146,6 +148,7 @@ func Judge(state State, history []Run) Night {
 	n.Unsimulated = firstOfEachTarget(tonight, func(r Run) bool { return r.Unsimulated != "" })
 	n.Threaded = withUncoveredThreads(tonight)
 	n.LeftOut = firstOfEachTarget(tonight, func(r Run) bool { return r.LeftOut != "" })
+	n.NeverMet = neverMetIn(tonight)
 
 	summary := n.count(tonight, before).Summarize(runcount.Policy{MaxWeak: fewVerdicts})
 	n.account(summary)

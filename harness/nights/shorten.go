@@ -29,6 +29,8 @@ func Shorten(history []Run, tonight string) []Run {
 		alike.Seed, alike.Runs, alike.Took, alike.Failure, alike.What, alike.Folder, alike.Command = 0, 0, 0, Fingerprint{}, "", "", ""
 		alike.Unsimulated = ""
 		alike.LeftOut = ""
+		alike.Met = ""
+		alike.Unmet = ""
 		alike.Anomalies = ""
 		alike.Injected = ""
 		alike.Selected = ""

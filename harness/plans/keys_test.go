@@ -23,6 +23,9 @@ func TestCommandsAndScriptsNeedApproval(t *testing.T) {
 		if key.Name == "checks" {
 			texts = []string{"%s: {rule: {api: NAME=shown}}"}
 		}
+		if key.Name == "tests" {
+			texts = []string{"%s: {first_command: {api: NAME=shown}}"}
+		}
 		if key.Is(plankey.Role) {
 			texts = append(texts, "roles: {db: {%s: NAME=shown}}")
 		}

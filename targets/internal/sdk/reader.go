@@ -60,7 +60,7 @@ func (r *Reader) Read(node string, text []byte, stack string) {
 		var m message
 		decoder := json.NewDecoder(bytes.NewReader(rest))
 		err := decoder.Decode(&m)
-		if errors.Is(err, io.ErrUnexpectedEOF) && len(rest) <= maxMessageBytes {
+		if mayContinue(rest, err) && len(rest) <= maxMessageBytes {
 			r.unread[node] = rest
 			return
 		}
@@ -74,6 +74,15 @@ func (r *Reader) Read(node string, text []byte, stack string) {
 		rest = rest[decoder.InputOffset():]
 	}
 	delete(r.unread, node)
+}
+
+// mayContinue reports whether an error may mean only that more is to come. After a syntax error, that is the rest of its line, which may
+// have the next message.
+func mayContinue(text []byte, err error) bool {
+	if syntax, isSyntax := errors.AsType[*json.SyntaxError](err); isSyntax {
+		return int64(bytes.LastIndexByte(text, '\n')) < syntax.Offset-1
+	}
+	return errors.Is(err, io.ErrUnexpectedEOF)
 }
 
 // skip reports a message that cannot be read, and returns the text from the next one on. That may be on the same line, if a writer was
@@ -105,7 +114,7 @@ func (r *Reader) Finish() {
 		r.mu.Lock()
 		rest := r.skip(node, bytes.TrimSpace(incomplete[node]))
 		r.mu.Unlock()
-		r.Read(node, rest, "")
+		r.Read(node, append(rest, '\n'), "")
 	}
 }
 

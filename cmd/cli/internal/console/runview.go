@@ -31,9 +31,13 @@ func (c *Console) newRunView(test harness.Test) *runView {
 	if test.Regions.Nodes() > 0 {
 		nodes += " in regions " + test.Regions.String()
 	}
+	clientNoun := "client"
+	if len(harness.AboutOf(test.Target).Tests) > 0 {
+		clientNoun = "driver"
+	}
 	title := fmt.Sprintf("%s · %s · %s · %s · %s · %s · seed %d", test.Target.Name(), test.Workload.Name,
 		cmp.Or(test.Plan, "none"), nodes,
-		harness.Counted(test.Concurrency, "client"), v.load, test.Seed)
+		harness.Counted(test.Concurrency, clientNoun), v.load, test.Seed)
 	if v.terminal {
 		for _, line := range strings.Split(Hanging("", title, v.width()-1), "\n") {
 			v.over = append(v.over, faintStyle.Styled(line))

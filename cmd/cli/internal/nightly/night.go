@@ -57,6 +57,7 @@ type night struct {
 	display  runner.Display
 
 	announced       map[string]bool
+	saidMarkers     map[markerKey]bool
 	coverageWarning sync.Once
 }
 
@@ -76,6 +77,7 @@ func openNight(cases []Test, o Options, display runner.Display) (*night, error) 
 		return nil, advice.Refuse("invalid --published-on %q: must be REMOTE/BRANCH", o.PublishedOn).Try("--published-on origin/nights")
 	}
 	n := &night{Options: o, cases: map[string]Test{}, accepted: map[string]nights.Accepted{}, announced: map[string]bool{}, display: display}
+	n.saidMarkers = map[markerKey]bool{}
 	if count > 1 {
 		n.state.Shard = fmt.Sprintf("%d/%d", index, count)
 	}
@@ -223,6 +225,23 @@ func (n *night) next() (pool.Job, bool) {
 
 func (n *night) spent() time.Duration { return n.before + time.Since(n.resumed) }
 
+type markerKey struct {
+	target, marker string
+	isMet          bool
+}
+
+// newMarkers returns a line for each marker that no earlier run has had, so that the history stays short.
+func (n *night) newMarkers(key markerKey, markers []string) string {
+	var lines strings.Builder
+	for _, key.marker = range markers {
+		if !n.saidMarkers[key] {
+			n.saidMarkers[key] = true
+			lines.WriteString(key.marker + "\n")
+		}
+	}
+	return lines.String()
+}
+
 // end adds a run to the history, and removes its folder unless it is worth keeping. A run that was interrupted counts
 // only if it found something; it is made again.
 func (n *night) end(e pool.Result) error {
@@ -238,6 +257,10 @@ func (n *night) end(e pool.Result) error {
 	}
 	if n.cases[e.Label].published == nil { // the two versions of each published bug would only bury the others
 		n.addCoverage(e)
+	}
+	if e.Plan.IsProgram() {
+		r.Met = n.newMarkers(markerKey{target: r.Target, isMet: true}, e.Results.Reached)
+		r.Unmet = n.newMarkers(markerKey{target: r.Target}, e.Results.NotReached)
 	}
 	if e.Dir != "" && n.keeps(r) {
 		r.Folder = nightdir.RunsDir + "/" + filepath.Base(e.Dir)

@@ -1,9 +1,11 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/checking"
@@ -57,32 +59,40 @@ func assertionFinding(failures []record.Event, rec facts.Record) record.Finding 
 		return f
 	}
 	var when string
-	f.Faults, when = faultsAround(first, rec.History.Strikes)
+	f.Faults, when = faultsAround(first.At, first.At, rec.History.Strikes)
 	f.Explanation = fmt.Sprintf("It first failed at %s, %s.", prose.At(first.At), when)
 	return f
 }
 
-// faultsAround returns the faults that were active at an event, or else the one that had ended last, and a phrase that says which.
-func faultsAround(e record.Event, strikes []history.Strike) (ids []int, phrase string) {
-	ids = checking.FaultsDuring(strikes, e.At, e.At)
-	var active []string
-	var latest *history.Strike
-	for i, s := range strikes {
-		switch {
-		case slices.Contains(ids, s.ID):
+// faultsAround returns the faults that were active at a failure, and a phrase about them. It adds the one that had ended last, if none
+// was active or if that was after the failing work began. It also adds the last restart, whose losses may show only later.
+func faultsAround(began, failed time.Duration, strikes []history.Strike) (ids []int, phrase string) {
+	ids = checking.FaultsDuring(strikes, failed, failed)
+	var active, phrases []string
+	var ended []history.Strike
+	for _, s := range strikes {
+		if slices.Contains(ids, s.ID) {
 			active = append(active, s.Fault)
-		case s.Struck() && s.End > 0 && s.End <= e.At && (latest == nil || s.End > latest.End):
-			latest = &strikes[i]
+		} else if s.Struck() && s.End > 0 && s.End <= failed {
+			ended = append(ended, s)
 		}
 	}
-
-	switch {
-	case len(active) > 0:
-		return ids, "during " + prose.And(active)
-	case latest != nil:
-		return []int{latest.ID}, fmt.Sprintf("%s after %s had healed", prose.HowLong(e.At-latest.End), latest.Fault)
+	if len(active) > 0 {
+		phrases = append(phrases, "during "+prose.And(active))
 	}
-	return []int{}, "before any fault"
+
+	slices.SortStableFunc(ended, func(a, b history.Strike) int { return cmp.Compare(b.End, a.End) })
+	lastRestart := slices.IndexFunc(ended, func(s history.Strike) bool { return s.Effects.Restarts })
+	for i, s := range ended {
+		if i == lastRestart || i == 0 && (len(active) == 0 || s.End > began) {
+			ids = append(ids, s.ID)
+			phrases = append(phrases, fmt.Sprintf("%s after %s had healed", prose.HowLong(failed-s.End), s.Fault))
+		}
+	}
+	if len(phrases) == 0 {
+		return []int{}, "before any fault"
+	}
+	return ids, prose.And(phrases)
 }
 
 var assertionsRead = &Rule{

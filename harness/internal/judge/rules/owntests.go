@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -53,11 +54,11 @@ func testFinding(e record.Event, failures []history.Pair, strikes []history.Stri
 		Impossible: -1, Ops: []record.OpResult{},
 	}
 	if len(failures) > 1 {
-		f.Summary += fmt.Sprintf(" (and %s more)", prose.Counted(len(failures)-1, "time"))
+		f.Summary += fmt.Sprintf(" (%d failures in all)", len(failures))
 	}
 
 	var when string
-	f.Faults, when = faultsAround(e, strikes)
+	f.Faults, when = faultsAround(first.Call, e.At, strikes)
 	f.Explanation = fmt.Sprintf("It started at %s, and failed at %s, %s.", prose.At(first.Call), prose.At(first.Return), when)
 	if first.InLoad() && len(f.Faults) > 0 {
 		f.Explanation += " A driver must retry or ignore the errors that faults cause."
@@ -154,12 +155,12 @@ var untestedCrashes = &Rule{
 	ID:    "untested-crashes",
 	Stage: Remark,
 	Only:  ownTests,
-	Doc: "The default faults stop no node, because tests in this layout may assume that. A run without findings gets a note unless " +
+	Doc: "The default faults stop no node, because tests in this layout may assume that. A valid run gets a note unless " +
 		"some fault has restarted a node.",
 	Remedy: remedy.Textf("use %s", remedy.Set("nemesis", CrashFaults)),
 	Apply: func(p *Pass) {
 		restarts := func(s history.Strike) bool { return s.Struck() && s.Effects.Restarts }
-		if len(p.Outcome.Confirmed) == 0 && len(p.History.Pairs) > 0 && !slices.ContainsFunc(p.History.Strikes, restarts) {
+		if p.Outcome.Verdict == consistency.Valid && !slices.ContainsFunc(p.History.Strikes, restarts) {
 			p.Note("%s", p.Advise("%s", UntestedCrashes))
 		}
 	},

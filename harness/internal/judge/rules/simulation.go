@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -118,6 +119,9 @@ var journalDependence = &Rule{
 
 func journalNote(j record.JournalReplay, tuning string) string {
 	subject := fmt.Sprintf("the finding %q", j.Finding)
+	if testcommand.IsAssertionFinding(j.Finding) || testcommand.IsTestFinding(j.Finding) { // it has its own quotes
+		subject = "the " + j.Finding
+	}
 	switch j.Outcome {
 	case replay.Remains:
 		return subject + " does not depend on a missing directory fsync: it remained in a replay with " + tuning

@@ -1,7 +1,9 @@
 package figure
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -40,6 +42,7 @@ func DrawOwnFailure(f harness.Finding, faults []harness.FaultResult, width, most
 
 	const maxFaults = 3
 	nearest, _ := NearestFaults(f, faults, maxFaults)
+	slices.SortStableFunc(nearest, func(a, b harness.FaultResult) int { return cmp.Compare(a.StartMS, b.StartMS) })
 	if len(lines) > 0 && len(nearest) > 0 {
 		lines = append(lines, "")
 	}

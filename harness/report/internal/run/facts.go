@@ -127,6 +127,9 @@ func checkedText(in figure.Input) string {
 	if r.Ops.Total == 0 {
 		return "nothing, because no operations were recorded"
 	}
+	if in.Info.Tests != nil {
+		return "the assertions, and the exit codes of " + harness.Counted(r.Ops.Total, OperationNoun(r))
+	}
 	parts := make([]string, 0, len(r.Checks)+1)
 	for _, c := range r.Checks {
 		parts = append(parts, fmt.Sprintf("%s: %s (%s on %s, checked in %s)", layout.Clean(c.Name, 40), c.Verdict,
@@ -199,6 +202,9 @@ func whenText(a harness.Finding, faults []harness.FaultResult) string {
 
 // duringText lists the faults that were on during an anomaly, or returns "".
 func duringText(a harness.Finding, faults []harness.FaultResult) string {
+	if figure.IsOwnFailure(a) { // its faults may have healed, as its explanation says
+		return ""
+	}
 	shown, omitted := figure.NearestFaults(a, faults, maxTextFaults)
 	var on []string
 	for _, f := range shown {

@@ -112,7 +112,7 @@ func verdictSteps(in figure.Input) []step {
 	}
 	// A history from elsewhere cannot be repeated, and the reason of a run with too little power has its own advice.
 	if len(steps) == 0 && in.Info.Schema != "" && !r.LacksPower() {
-		steps = append(steps, stepf("collect more %ss with a longer %s, or try another --seed", OperationNoun(r), remedy.Set("time-limit")))
+		steps = append(steps, stepf("collect more operations with a longer %s, or try another --seed", remedy.Set("time-limit")))
 	}
 	return append(steps, heldSteps(in)...)
 }
@@ -142,6 +142,10 @@ func unknownSteps(in figure.Input) []step {
 	r := in.Results
 	if rule := unmetWith(rules.OwnRemedy, r); rule != nil {
 		return []step{stepf("%s", rule.Remedy)}
+	}
+
+	if in.Info.Tests != nil {
+		return unknownTestSteps(in)
 	}
 
 	var steps []step
@@ -175,9 +179,6 @@ func unknownSteps(in figure.Input) []step {
 			Command: cmdline.New("doctor").String(),
 		})
 		break
-	}
-	if in.Info.Tests != nil { // the errors of its operations are exit codes
-		return steps
 	}
 	return append(steps, errorSteps(in)...)
 }

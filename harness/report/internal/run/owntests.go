@@ -5,8 +5,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/harness/report/internal/figure"
+	"github.com/capsize-dev/capsize/internal/contract/cause"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
 // OperationNoun returns what the operations of a run are called.
@@ -32,4 +35,18 @@ func crashCommand(r harness.Results, typed string) string {
 		return ""
 	}
 	return again.Without("schedule").Without("nemesis").With("nemesis", rules.CrashFaults).String()
+}
+
+// unknownTestSteps returns the remedy of the first rule that a run of a project's own tests has not met.
+func unknownTestSteps(in figure.Input) []step {
+	unmet, found := in.Results.UnmetRule()
+	if !found {
+		return nil
+	}
+	rule := rules.ByStoredName(unmet.Rule)
+	if rule.Condition.Cause == cause.IdleFault && in.Info.LoadEnd < in.Info.TimeLimit {
+		return []step{stepf("the driver ended after %s; let it run longer, or let the faults come sooner with %s and %s",
+			harness.HowLong(in.Info.LoadEnd), remedy.Set("interval"), remedy.Set("fault-duration"))}
+	}
+	return []step{stepf("%s", rule.Remedy)}
 }

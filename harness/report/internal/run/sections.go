@@ -22,6 +22,15 @@ type rowSource struct {
 	rows   func(figure.Input) []layout.Fact
 	inText bool   // in the full text, which Markdown and JUnit contain too
 	onPage string // the title of a section; "" if the page omits the rows, or shows their content in another form
+	// ofClients is set for the rows about responses, which a project's own test commands do not report.
+	ofClients bool
+}
+
+func (s rowSource) rowsOf(in figure.Input) []layout.Fact {
+	if s.ofClients && in.Info.Tests != nil {
+		return nil
+	}
+	return s.rows(in)
 }
 
 // rowSources lists the labelled rows of a run, in the order in which they are shown.
@@ -30,10 +39,10 @@ var rowSources = []rowSource{
 	{rows: proofRows, inText: true},
 	{rows: testedRows, inText: true},
 	{rows: operationRows, inText: true},
-	{rows: accountingRows, inText: true, onPage: checksTitle},
-	{rows: behaviourRows, inText: true},
+	{rows: accountingRows, inText: true, onPage: checksTitle, ofClients: true},
+	{rows: behaviourRows, inText: true, ofClients: true},
 	{rows: conditionRows, inText: true},
-	{rows: metricRows, onPage: metricsTitle},
+	{rows: metricRows, onPage: metricsTitle, ofClients: true},
 	{rows: noteRows, onPage: setupTitle},
 	{rows: setupRows, onPage: setupTitle},
 }
@@ -43,7 +52,7 @@ func textRows(in figure.Input) []layout.Fact {
 	var rows []layout.Fact
 	for _, source := range rowSources {
 		if source.inText {
-			rows = append(rows, source.rows(in)...)
+			rows = append(rows, source.rowsOf(in)...)
 		}
 	}
 	return rows
@@ -54,7 +63,7 @@ func pageSection(in figure.Input, title string) layout.Section {
 	section := layout.Section{Title: title}
 	for _, source := range rowSources {
 		if source.onPage == title {
-			section.Rows = append(section.Rows, source.rows(in)...)
+			section.Rows = append(section.Rows, source.rowsOf(in)...)
 		}
 	}
 	return section

@@ -271,7 +271,9 @@ func (p *printer) full(in figure.Input) {
 		p.Labelled(f.Label, f.Text)
 	}
 	p.invariants(in.Results)
-	p.outages(in)
+	if in.Info.Tests == nil {
+		p.outages(in)
+	}
 	p.Line("")
 	p.warnings(in.Results)
 	for _, s := range slices.Concat(nextSteps(in), p.notes(in.Results, in.Results.Notes)) {

@@ -66,6 +66,7 @@ func nightSections(n nights.Night) []layout.Section {
 		{Title: "Unsimulated events", Rows: unsimulatedRunRows(n.Unsimulated)},
 		{Title: "Thread interleavings that were not covered", Rows: threadRows(n.Threaded)},
 		{Title: "Operations that were left out", Rows: omissionRunRows(n.LeftOut)},
+		{Title: neverMet, Rows: neverMetRows(n.NeverMet)},
 		{Title: "Missed a required metric", Rows: runRows(n.Late)},
 		{Title: skippedTests, Rows: skippedRows(n.NotReached)},
 		{Title: refusedTests, Rows: refusedRows(n.Refused)},
@@ -329,6 +330,15 @@ func several(anomaly string) string {
 // NightHTML writes the page of a night. It makes no requests, and is complete without its script.
 func NightHTML(w io.Writer, n nights.Night) error {
 	return templates().ExecuteTemplate(w, "night.html", nightPageOf(n))
+}
+
+const neverMet = "Assertions that no run met"
+
+func neverMetRows(all []nights.NeverMet) (rows []layout.Fact) {
+	for _, m := range all {
+		rows = append(rows, layout.Fact{Label: layout.TargetName(m.Target), Text: layout.Clean(m.Marker, 200)})
+	}
+	return rows
 }
 
 func omissionRunRows(runs []nights.Run) []layout.Fact {

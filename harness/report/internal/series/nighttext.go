@@ -29,6 +29,7 @@ func NightText(w io.Writer, n nights.Night, page string, options layout.TextOpti
 	p.Section(layout.Section{Title: absentFailures, Rows: absenceRows(n.Absent)}, most)
 	p.Section(layout.Section{Title: doubtfulTests, Rows: doubtRows(n.Doubtful)}, most)
 	p.Section(layout.Section{Title: allowedFailures, Rows: allowedRows(n.Allowed, most)}, most)
+	p.Section(layout.Section{Title: neverMet, Rows: neverMetRows(n.NeverMet)}, most)
 	printReasons(p, otherReasons(n))
 	for _, r := range unsimulatedRunRows(n.Unsimulated) {
 		p.Paragraph("  ", 2, p.Style.Plain, "Unsimulated event in "+r.Label+": "+r.Text)
