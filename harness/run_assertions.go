@@ -10,10 +10,10 @@ import (
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-// onceEach remembers keys. The zero value is empty, and it is safe for concurrent use.
-type onceEach struct{ seen sync.Map }
+// firstTimes remembers keys. The zero value is empty, and it is safe for concurrent use.
+type firstTimes struct{ seen sync.Map }
 
-func (o *onceEach) isFirst(key string) bool {
+func (o *firstTimes) isFirst(key string) bool {
 	_, wasSeen := o.seen.LoadOrStore(key, true)
 	return !wasSeen
 }

@@ -46,7 +46,7 @@ type testExecutor struct {
 	run      *run
 	recorder *history.Recorder // nil before the load
 	started  atomic.Int64
-	reported onceEach
+	reported firstTimes
 }
 
 // prepareTests chooses the commands of the run, and runs the first one. It does nothing for a target without any.

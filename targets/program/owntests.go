@@ -70,12 +70,13 @@ func (t *testsTarget) defaultFaults() string {
 	exposedTo := func(class exemption.Set) int {
 		return len(slices.DeleteFunc(slices.Clone(t.choices.Members), func(node string) bool { return t.choices.SparedBy(node).Has(class) }))
 	}
-	faults := slices.DeleteFunc(strings.Split(testcommand.DefaultFaults, "+"), func(fault string) bool {
-		if fault == "pause" {
-			return exposedTo(exemption.Pause) == 0
-		}
-		return exposedTo(exemption.Network) < 2
-	})
+	var faults []string
+	if exposedTo(exemption.Network) > 1 {
+		faults = append(faults, testcommand.NetworkFaults)
+	}
+	if exposedTo(exemption.Pause) > 0 {
+		faults = append(faults, testcommand.ProcessFaults)
+	}
 	return cmp.Or(strings.Join(faults, "+"), "none")
 }
 

@@ -18,8 +18,12 @@ const Workload = "tests"
 // Operation is the function of those operations. Their key is the command's name.
 const Operation = "run"
 
-// DefaultFaults are those that the layout's own platform injects unless it is told otherwise. They overlap, as they do there.
-const DefaultFaults = "partition+slow+pause"
+// The default faults are those that the layout's own platform injects unless it is told otherwise. They overlap, as they do there.
+const (
+	NetworkFaults = "partition+slow"
+	ProcessFaults = "pause"
+	DefaultFaults = NetworkFaults + "+" + ProcessFaults
+)
 
 // Kind says when a command runs. It is the beginning of the command's name.
 type Kind string

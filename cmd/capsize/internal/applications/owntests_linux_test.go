@@ -2,6 +2,7 @@ package applications
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
@@ -151,6 +153,26 @@ func TestTheRandomNumbersOfAnSDKFollowTheSeed(t *testing.T) {
 	}
 	if first, again, other := detailsOf("1"), detailsOf("1"), detailsOf("2"); first != again || first == other {
 		t.Errorf("seed 1 gave %q and %q, and seed 2 gave %q", first, again, other)
+	}
+}
+
+// A violation is simulated twice, and the two must make the same system calls at the same times.
+func TestADriverWithTheRaceDetectorRepeatsExactly(t *testing.T) {
+	testtier.Nightly(t)
+	t.Parallel()
+	p := newProject(t, ownTests)
+	driver := filepath.Join(p.dir, "cases/none/parallel_driver_racy")
+	build := exec.CommandContext(t.Context(), "go", "build", "-C", "testdata/go", "-buildvcs=false", "-race", "-o", driver, "./racy")
+	build.Env = append(os.Environ(), "CGO_ENABLED=1")
+	if output, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", build, err, output)
+	}
+
+	p.run(runOwnTests+"--env CASE=none", exitcode.Violation)
+	var info harness.RunInfo
+	err := store.Folder{Dir: p.latestResults().Dir}.ReadJSON(store.RunFile, &info)
+	if err != nil || !info.Repeated || info.Divergence != "" {
+		t.Errorf("the run was repeated: %t, with the divergence %q (%v)", info.Repeated, info.Divergence, err)
 	}
 }
 

@@ -74,6 +74,8 @@ func randomPlan(t *testing.T, rng *rand.Rand, keys []plankey.Key) plans.Plan {
 			*field = nights.Accepted{text(): "see " + text()}
 		case *plans.Checks:
 			*field = plans.Checks{{Name: fmt.Sprintf("%.50s", text()), Service: text(), Text: text()}}
+		case *plans.TestCommands:
+			*field = plans.TestCommands{{Name: fmt.Sprintf("finally_%d", rng.IntN(9000)), Service: text(), Line: plans.Command{"check", text()}.String()}}
 		case *plans.Roles:
 			ofRole := slices.DeleteFunc(plans.Declarations(), func(key plankey.Key) bool { return !key.Is(plankey.Role) })
 			*field = plans.Roles{{Name: "db", Plan: randomPlan(t, rng, ofRole)}, {Name: "app", Plan: randomPlan(t, rng, ofRole)}}

@@ -145,8 +145,11 @@ var testChoices = &Rule{
 	},
 }
 
-// CrashFaults are the default faults of a project's own tests, with kills and power losses.
-const CrashFaults = testcommand.DefaultFaults + "+kill,unplug"
+// AddedCrashes is appended to the faults of a project's own tests, as a lane of kills and power losses.
+const AddedCrashes = "+kill,unplug"
+
+// CrashFaults are the default faults with that lane.
+const CrashFaults = testcommand.DefaultFaults + AddedCrashes
 
 // UntestedCrashes is the note of a run of a project's own tests that has stopped no node.
 var UntestedCrashes = remedy.Textf("kills and power losses were not tested; to add them, use %s", remedy.Set("nemesis", CrashFaults))

@@ -258,7 +258,7 @@ func pageCommands(in figure.Input) []layout.Fact {
 			layout.Fact{Label: LabelShrink, Text: layout.SuggestedCommand(repro.As("shrink"))})
 	}
 	list = append(list, layout.Fact{Label: labelWithoutFaults, Text: layout.RecordedCommand(controlCommand(in))})
-	list = append(list, layout.Fact{Label: labelAddCrashes, Text: layout.RecordedCommand(crashCommand(in.Results, ""))})
+	list = append(list, layout.Fact{Label: labelAddCrashes, Text: layout.RecordedCommand(crashCommand(in, ""))})
 	if canSimulate(in) {
 		list = append(list, layout.Fact{Label: labelSimulate, Text: layout.SuggestedCommand(simulateCommand(in))})
 	}

@@ -26,7 +26,8 @@ func LeavesCrashesUntested(r harness.Results) bool {
 }
 
 // crashCommand returns a stored command that adds kills and power losses to a run that has left them out, or "".
-func crashCommand(r harness.Results, typed string) string {
+func crashCommand(in figure.Input, typed string) string {
+	r := in.Results
 	again, isOurs := cmdline.Parse(r.Repro)
 	if shorter, isGiven := cmdline.Parse(typed); isGiven {
 		again = shorter
@@ -34,7 +35,11 @@ func crashCommand(r harness.Results, typed string) string {
 	if !isOurs || again.Subcommand != "run" || !LeavesCrashesUntested(r) {
 		return ""
 	}
-	return again.Without("schedule").Without("nemesis").With("nemesis", rules.CrashFaults).String()
+	faults := rules.CrashFaults
+	if in.Info.Nemesis == testcommand.ProcessFaults { // the cluster may have no link to partition
+		faults = testcommand.ProcessFaults + rules.AddedCrashes
+	}
+	return again.Without("schedule").Without("nemesis").With("nemesis", faults).String()
 }
 
 // unknownTestSteps returns the remedy of the first rule that a run of a project's own tests has not met.

@@ -130,7 +130,7 @@ func evidenceLines(in figure.Input, options layout.TextOptions, limits textLayou
 	p.warnings(r)
 	isStanding := func(note string) bool {
 		if note == rules.UntestedCrashes.String() {
-			return crashCommand(r, options.Rerun) != ""
+			return crashCommand(in, options.Rerun) != ""
 		}
 		return slices.ContainsFunc(caveatsOf(in), func(c caveat) bool { return c.note == note })
 	}
@@ -197,7 +197,7 @@ func (p *printer) scope(in figure.Input, options layout.TextOptions) {
 		advice := remedy.Textf("%s; use %s", prose.And(untested), remedy.Set("runtime", runtime))
 		p.Labelled("untested", p.Reword(advice.String(), advice))
 	}
-	if command := crashCommand(r, options.Rerun); command != "" {
+	if command := crashCommand(in, options.Rerun); command != "" {
 		p.Labelled("untested", "kills and power losses; to add them:")
 		p.Indented(layout.LabelWidth, p.Command(command))
 	}
