@@ -71,6 +71,7 @@ var intended = []difference{
 	{topic: "default host name", fact: `(hostname|env HOSTNAME) = [0-9a-f]{12}$`},
 	{topic: "stopped containers", fact: `name of an exited container \S+ = \(none\)$`},
 	{topic: "reverse lookups", fact: `reverse `},
+	{topic: "assertions", fact: `env ANTITHESIS_(OUTPUT_DIR|SDK_LOCAL_OUTPUT) = \(none\)$`},
 	{topic: "users", fact: `(user|owner) |env HOME = /(root)?$`, isNative: true},
 	{topic: "new volumes", fact: `mode \S+ = drwxr-xr-x`, instead: "drwx------", isNative: true},
 	{topic: "tmpfs", fact: `mode /scratch `, instead: "dtrwxrwxrwx", isNative: true},
