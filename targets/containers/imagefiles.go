@@ -15,6 +15,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/targets/containers/images"
 )
 
 // WalkImage calls visit for each of some paths of an image that exists, and for all that is below it. The host need not be open.
@@ -24,11 +25,15 @@ func (*docker) WalkImage(ctx context.Context, image string, roots []string, visi
 		return err
 	}
 	defer func() { _ = e.Close() }()
+	found, err := images.Resolve(ctx, e, image, "", func(string) {}) // the name may be that of an archive
+	if err != nil {
+		return err
+	}
 
 	// The engine shows the files of an image only through a container. This one never starts, and "capsize clean" knows its labels.
 	owner := &docker{}
 	owner.ID = "files-" + strings.ToLower(rand.Text()[:8])
-	config := &container.Config{Image: image, Entrypoint: []string{"/never"}, NetworkDisabled: true, Labels: owner.labels()}
+	config := &container.Config{Image: found.Ref, Entrypoint: []string{"/never"}, NetworkDisabled: true, Labels: owner.labels()}
 	detached := context.WithoutCancel(ctx)
 	created, err := e.ContainerCreate(detached, client.ContainerCreateOptions{Config: config})
 	if err != nil {
