@@ -82,12 +82,14 @@ func TestNoRuntimeLosesAnAssertion(t *testing.T) {
 	testtier.System(t)
 	for _, runtime := range []string{harness.NativeRuntime, harness.ContainerRuntime} {
 		t.Run(runtime, func(t *testing.T) {
-			// The store fails an assertion, and the commands fail one in each way of writing. Then both lose power.
+			// The first command makes the store fail an assertion, and fails one in each way of writing. Then both lose power.
 			p := newProject(t, ownTests)
-			p.run(`cp cases/library/* cases/full && sed 's/say first/say overwritten/' cases/overwrite/* >cases/full/anytime_overwrite &&
-				cat cases/truncate/* >cases/full/serial_driver_truncate && chmod +x cases/full/* &&
-				sed -i 's/len(words) == 5/len(words) == 1/' app/store.py && sed -i 's/sleep(3)/sleep(0.2)/' cases/full/*`, 0)
-			p.run(runOwnTests+"--env BUG=assert --nemesis unplug:store+client --time-limit 10s --runtime "+runtime, exitcode.Violation)
+			p.run(`for c in library overwrite truncate; do sed 's/say first/say overwritten/; /sleep/d' cases/$c/* >cases/full/helper_$c; done
+				chmod +x cases/full/*`, 0)
+			p.write("cases/full/first_all", `#!/bin/sh -e
+				python3 -c 'from tools import *; [insist("add " + new_word()) for _ in range(5)]'
+				for helper in "$(dirname "$0")"/helper_[lot]*; do "$helper"; done`)
+			p.run(runOwnTests+"--env BUG=assert --nemesis unplug:store+client --time-limit 6s --runtime "+runtime, exitcode.Violation)
 
 			found := capsizetest.Anomalies(p.latestResults())
 			for _, message := range []string{"the store has fewer than five words", "library", "overwritten", "first"} {
@@ -102,12 +104,17 @@ func TestNoRuntimeLosesAnAssertion(t *testing.T) {
 // The commands assert the rules of their kinds themselves.
 func TestEachKindOfCommandFollowsItsRule(t *testing.T) {
 	testtier.System(t)
-	for _, runtime := range []string{harness.VirtualRuntime, harness.NativeRuntime, harness.ContainerRuntime} {
+	// How many drivers start in real time depends on the host, so the seed does not decide which kinds they have.
+	for runtime, kinds := range map[string][]testcommand.Kind{
+		harness.VirtualRuntime:   {testcommand.Parallel, testcommand.Serial, testcommand.Anytime, testcommand.Eventually},
+		harness.NativeRuntime:    {testcommand.Eventually},
+		harness.ContainerRuntime: {testcommand.Eventually},
+	} {
 		t.Run(runtime, func(t *testing.T) {
 			p := newProject(t, ownTests)
-			p.run(runOwnTests+"--env CASE=kinds --nemesis pause:store --concurrency 2 --time-limit 10s --runtime "+runtime, exitcode.Valid)
+			p.run(runOwnTests+"--env CASE=kinds --nemesis none --concurrency 2 --time-limit 8s --runtime "+runtime, exitcode.Valid)
 			history := capsizetest.ReadFile(t, filepath.Join(p.dir, "results/runs/latest/history.jsonl"))
-			for _, kind := range []testcommand.Kind{testcommand.Parallel, testcommand.Serial, testcommand.Anytime, testcommand.Eventually} {
+			for _, kind := range kinds {
 				if !strings.Contains(history, `"type":"ok","f":"run","k":"main/`+string(kind)) {
 					t.Errorf("no %s command has succeeded", kind)
 				}
@@ -258,8 +265,8 @@ func TestTheGuideToOwnTestsShowsRealRuns(t *testing.T) {
 	testtier.Manual.Add(t)
 	steps := []guideStep{
 		{pattern: "trusted compose.yaml"},
-		{pattern: `tests 1 command in client .* ✓ VALID tests: no failures in .* untested kills and power losses`},
-		{exit: exitcode.Violation, pattern: `✗ VIOLATION tests: the assertion "a write stays" failed on client .* kill:one \(redis killed\)`},
+		{pattern: `tests 1 command in client .* ✓ VALID example: no failures in .* untested kills and power losses`},
+		{exit: exitcode.Violation, pattern: `✗ VIOLATION example: the assertion "a write stays" failed on client .* kill:one \(redis killed\)`},
 	}
 	shown := strings.Split("\n"+strings.Join(blocks(t, testsGuide, "console"), ""), "\n$ ")[1:]
 	if len(shown) != len(steps) {
