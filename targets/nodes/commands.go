@@ -10,10 +10,10 @@ import (
 
 // This file lets the commands in a Compose project's container share the fate of its server where no engine does that.
 
-// commandPrefix begins the name of a command's process, whose end is no event.
-const commandPrefix = "command "
+// commandPrefix is the name of a command's process, whose end is no event. Those that run beside it are command.1, command.2 and so on.
+const commandPrefix = "command"
 
-func isCommand(process string) bool { return strings.HasPrefix(process, commandPrefix) }
+func isCommand(process string) bool { return strings.HasPrefix(process+".", commandPrefix+".") }
 
 // commands are the commands that run beside a node's processes.
 type commands struct {
@@ -34,7 +34,10 @@ func (n *Node) startCommand(ctx context.Context, p Process) (id string, release 
 	}
 
 	host := n.cluster.host
-	p.Name = commandPrefix + strconv.Itoa(slot)
+	p.Name = commandPrefix
+	if slot > 0 {
+		p.Name += "." + strconv.Itoa(slot)
+	}
 	if id, err = host.MakeProcess(ctx, n.name, p); err != nil {
 		return "", func() {}, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -55,7 +56,7 @@ func (c *Calls) Serves(w harness.Workload) bool {
 	if w.Datatype == OnlyRequests {
 		return len(c.Named()) > 0
 	}
-	if w.Datatype == "" || w.Datatype == "register" && c.AssignsIDs() && !w.WritesOnce {
+	if w.Datatype == "" || w.Datatype == testcommand.Workload || w.Datatype == "register" && c.AssignsIDs() && !w.WritesOnce {
 		return false
 	}
 	for _, f := range required(w) {
