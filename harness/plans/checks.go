@@ -28,12 +28,11 @@ type Checks []Check
 
 // MarshalYAML writes each check as NAME: {SERVICE: TEXT}.
 func (c Checks) MarshalYAML() (any, error) {
-	text := func(value string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: value} }
 	all := &yaml.Node{Kind: yaml.MappingNode}
 	for _, check := range c {
-		rule := text(check.Text)
+		rule := textNode(check.Text)
 		rule.Style = yaml.LiteralStyle // which is never wrapped, so that no backslash moves to the end of a line
-		all.Content = append(all.Content, text(check.Name), &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{text(check.Service), rule}})
+		all.Content = append(all.Content, textNode(check.Name), &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{textNode(check.Service), rule}})
 	}
 	return all, nil
 }
@@ -90,7 +89,7 @@ func (f planFile) checkText(name string, value *yaml.Node) (string, error) {
 	if value.Kind != yaml.ScalarNode {
 		return "", f.errorf(value, "the check %q must be one query or command, not %s", name, yamlfile.Describe(value)).Try(quoteIt)
 	}
-	if value.Tag == "!" || value.Style&yaml.TaggedStyle != 0 {
+	if hasTag(value) {
 		return "", f.errorf(value, "YAML reads the ! in the check %q as a tag", name).Try(quoteIt)
 	}
 

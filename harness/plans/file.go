@@ -173,6 +173,13 @@ func valueOf(root *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
+func textNode(value string) *yaml.Node {
+	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: value}
+}
+
+// hasTag reports whether YAML has read the beginning of a value as a tag, as it does with the ! of a shell command.
+func hasTag(value *yaml.Node) bool { return value.Tag == "!" || value.Style&yaml.TaggedStyle != 0 }
+
 // eachKey calls read for each key of a mapping, with its value.
 func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) error) error {
 	seen := map[string]bool{}

@@ -34,18 +34,17 @@ type TestCommands []TestCommand
 
 // MarshalYAML writes each command as NAME: {SERVICE: LINE}, with all its services together.
 func (t TestCommands) MarshalYAML() (any, error) {
-	text := func(value string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: value} }
 	all := &yaml.Node{Kind: yaml.MappingNode}
 	for _, c := range t {
 		if valueOf(all, c.Name) == nil {
-			all.Content = append(all.Content, text(c.Name), &yaml.Node{Kind: yaml.MappingNode})
+			all.Content = append(all.Content, textNode(c.Name), &yaml.Node{Kind: yaml.MappingNode})
 		}
-		line := text(c.Line)
+		line := textNode(c.Line)
 		if c.Line != "" && !c.isInLayout() {
 			line.Style = yaml.LiteralStyle // which is never wrapped, so that no backslash moves to the end of a line
 		}
 		services := valueOf(all, c.Name)
-		services.Content = append(services.Content, text(c.Service), line)
+		services.Content = append(services.Content, textNode(c.Service), line)
 	}
 	return all, nil
 }
@@ -116,7 +115,7 @@ func kindPrefixes() string {
 
 func (f planFile) testLine(c *TestCommand, value *yaml.Node) error {
 	// Otherwise "[ -f x ]" would silently lose its brackets, and "! grep" its negation.
-	if value.Kind != yaml.ScalarNode || value.Tag == "!" || value.Style&yaml.TaggedStyle != 0 {
+	if value.Kind != yaml.ScalarNode || hasTag(value) {
 		return f.errorf(value, "the test %q must be one command line", c.Name).Try("put the command in quotes, or on the lines below a |")
 	}
 	if !yamlfile.IsNull(value) {

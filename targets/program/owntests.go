@@ -47,7 +47,7 @@ func (c composeProject) withOwnTests() (harness.Target, error) {
 // SecretVariables returns the environment variables whose values a run must keep out of its output.
 func (t *testsTarget) SecretVariables() []string { return secret.NamesInEnv(t.plan.Env) }
 
-// About recommends a run that is long enough for drivers which take tens of seconds. Its first faults come soon, because some take less.
+// About recommends a run that is long enough for drivers which take tens of seconds.
 func (t *testsTarget) About() harness.About {
 	about := t.composeProject.About()
 	about.Tests = t.choices.Tests

@@ -100,12 +100,5 @@ func (f *Facts) faultResults() []record.FaultResult {
 
 // PlacesReached returns the places that the service marks and got to in this run, each once.
 func PlacesReached(events []record.Event) []string {
-	var places []string
-	for _, e := range events {
-		if e.Kind == record.Reached {
-			places = append(places, e.Text)
-		}
-	}
-	slices.Sort(places)
-	return slices.Compact(places)
+	return slices.Sorted(slices.Values(TextsOf(events, record.Reached)))
 }

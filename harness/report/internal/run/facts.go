@@ -128,7 +128,7 @@ func checkedText(in figure.Input) string {
 		return "nothing, because no operations were recorded"
 	}
 	if in.Info.Tests != nil {
-		return "the assertions, and the exit codes of " + harness.Counted(r.Ops.Total, OperationNoun(r))
+		return "the assertions, and the exit codes of " + harness.Counted(r.Ops.Total, operationNoun(r))
 	}
 	parts := make([]string, 0, len(r.Checks)+1)
 	for _, c := range r.Checks {

@@ -12,8 +12,8 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
-// OperationNoun returns what the operations of a run are called.
-func OperationNoun(r harness.Results) string {
+// operationNoun returns what the operations of a run are called.
+func operationNoun(r harness.Results) string {
 	if r.Workload == testcommand.Workload {
 		return "test command"
 	}

@@ -137,7 +137,7 @@ func Brief(r harness.Results) string {
 			text = "no violations in " + harness.Counted(r.Ops.Total, "request")
 		}
 		if r.Workload == testcommand.Workload {
-			text = "no failures in " + harness.Counted(r.Ops.Total, OperationNoun(r))
+			text = "no failures in " + harness.Counted(r.Ops.Total, operationNoun(r))
 		}
 		if n := len(figure.InjectedFaults(r.Faults)); n > 0 {
 			text += " under " + harness.Counted(n, "fault")
@@ -221,7 +221,7 @@ func Short(r harness.Results) string {
 	case r.Verdict == harness.Valid && r.LongOutage != nil:
 		return harness.Counted(r.Ops.Total, "operation") + ", with a long outage"
 	case r.Verdict == harness.Valid:
-		return harness.Counted(r.Ops.Total, OperationNoun(r))
+		return harness.Counted(r.Ops.Total, operationNoun(r))
 	case (r.Verdict == harness.Invalid || r.Verdict == harness.Allowed) && len(r.Findings) > 0:
 		return nameAndCount(r.Findings[0])
 	}
