@@ -110,23 +110,27 @@ func withServer(servers harness.Servers, node string, server harness.Executable)
 // compiledOut has the results of [findCompiledOut] by [scannedKey], because each run of a search builds its target again.
 var compiledOut sync.Map
 
-type scannedKey struct{ node, image string }
+// scannedKey has all that decides which files are examined. The projects of one nightly run may share a service's name and its image.
+type scannedKey struct{ image, mounts, program string }
 
 // findCompiledOut returns the path of an executable whose SDK is compiled out, or "".
 func findCompiledOut(ctx context.Context, c *project.Container) (found string, err error) {
-	key := scannedKey{c.Node, c.Resolved.Ref + c.Resolved.Path}
+	key := scannedKey{image: c.Resolved.Ref + c.Resolved.Path}
+	for _, m := range c.Mounts {
+		key.mounts += m.Store.Source + ":" + m.Target + "\n"
+	}
+	roots := []string{"/opt/antithesis", "/usr/local/bin"}
+	if args := inspect.LaunchOf(c).Args; len(args) > 0 && strings.Contains(args[0], "/") {
+		key.program = args[0]
+		if !path.IsAbs(key.program) {
+			key.program = path.Join("/", cmp.Or(c.WorkingDir, c.Resolved.WorkingDir), key.program)
+		}
+		roots = append(roots, key.program)
+	}
 	if known, isKnown := compiledOut.Load(key); isKnown {
 		return known.(string), nil
 	}
 
-	roots := []string{"/opt/antithesis", "/usr/local/bin"}
-	if args := inspect.LaunchOf(c).Args; len(args) > 0 && strings.Contains(args[0], "/") {
-		program := args[0]
-		if !path.IsAbs(program) {
-			program = path.Join("/", cmp.Or(c.WorkingDir, c.Resolved.WorkingDir), program)
-		}
-		roots = append(roots, program)
-	}
 	err = serviceimage.Walk(ctx, c, roots, func(name string, mode fs.FileMode, content io.Reader) error {
 		if found != "" || mode&0o111 == 0 || inspect.IsDatastoreProgram(name, builtin.Protocols()) {
 			return nil
