@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -58,9 +59,18 @@ func TestProtocolWithALoginAndTLS(t *testing.T) {
 	}
 	reader := containerstest.Dial[fullClient](t, followers[0])
 	containerstest.Eventually(t, func(ctx context.Context) error { return reader.CreateQueue(ctx, "q") })
-	if value, _, _, err := reader.Dequeue(ctx, "q"); value != 1 || err != nil {
-		t.Errorf("dequeued %d, %v, want the first message", value, err)
-	}
+	// The confirmation of a new consumer takes the route of the system account, so it can overtake the consumer's subscription, which
+	// takes that of the user's account. Until the subscription arrives, the follower refuses the request without an effect.
+	containerstest.Eventually(t, func(context.Context) error {
+		value, _, _, err := reader.Dequeue(ctx, "q")
+		if errors.Is(err, nats.ErrNoResponders) {
+			return err
+		}
+		if value != 1 || err != nil {
+			t.Errorf("dequeued %d, %v, want the first message", value, err)
+		}
+		return nil
+	})
 	var info jetstream.StreamInfo
 	if err := reader.request(ctx, "STREAM.INFO."+stream, nil, &info); err != nil {
 		t.Fatal(err)
