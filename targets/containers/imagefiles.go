@@ -18,7 +18,8 @@ import (
 	"github.com/capsize-dev/capsize/targets/containers/images"
 )
 
-// WalkImage calls visit for each of some paths of an image that exists, and for all that is below it. The host need not be open.
+// WalkImage calls visit for each of some paths of an image that exists, and for all that is below it. The content of a link is its
+// destination. The host need not be open.
 func (*docker) WalkImage(ctx context.Context, image string, roots []string, visit func(string, fs.FileMode, io.Reader) error) (err error) {
 	e, err := engine.Open(ctx)
 	if err != nil {
@@ -62,10 +63,14 @@ func walkArchive(archive io.Reader, dir string, visit func(string, fs.FileMode, 
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if err == nil {
-			err = visit(path.Join(dir, header.Name), header.FileInfo().Mode(), files)
-		}
 		if err != nil {
+			return err
+		}
+		var content io.Reader = files
+		if header.Typeflag == tar.TypeSymlink {
+			content = strings.NewReader(header.Linkname)
+		}
+		if err := visit(path.Join(dir, header.Name), header.FileInfo().Mode(), content); err != nil {
 			return err
 		}
 	}

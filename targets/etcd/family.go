@@ -27,9 +27,10 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "etcd's protocol",
-		Words: []string{"etcd"},
-		Probe: product.Probe{Rank: product.OverHTTP, Matches: isVersion, IsForClients: isClientPort},
+		Title:             "etcd's protocol",
+		Words:             []string{"etcd"},
+		WithoutAssertions: []string{"etcd", "etcdctl", "etcdutl"},
+		Probe:             product.Probe{Rank: product.OverHTTP, Matches: isVersion, IsForClients: isClientPort},
 		About: harness.About{
 			// etcd denies that a lease alone is mutually exclusive, and tells users to check revisions as fencing tokens.
 			Promises:      []harness.Guarantee{harness.Linearizable, harness.StrictSerializable, harness.Fencing, harness.Expires, harness.OrderedLog},

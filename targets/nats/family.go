@@ -23,9 +23,10 @@ import (
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "the NATS protocol",
-		Words: []string{"nats"},
-		Probe: product.Probe{Rank: product.Greeting, Matches: isInfo, IsForClients: isInfoForClients},
+		Title:             "the NATS protocol",
+		Words:             []string{"nats"},
+		WithoutAssertions: []string{"nats-server"},
+		Probe:             product.Probe{Rank: product.Greeting, Matches: isInfo, IsForClients: isInfoForClients},
 		About: harness.About{
 			// These hold for every workload. Linearizable writes and monotonic reads hold for a bucket, but not for a queue, whose
 			// messages may be delivered again. No configuration gives definite errors: see refusals.

@@ -3,26 +3,18 @@ package program
 import (
 	"cmp"
 	"context"
-	"io"
-	"io/fs"
-	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/internal/lockstep"
-	"github.com/capsize-dev/capsize/targets/internal/sdk"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
-	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
 // testsTarget is a Compose project whose own tests are the workload, and whose members are known.
@@ -105,46 +97,6 @@ func withServer(servers harness.Servers, node string, server harness.Executable)
 	}
 	servers[node] = server
 	return servers
-}
-
-// compiledOut has the results of [findCompiledOut] by [scannedKey], because each run of a search builds its target again.
-var compiledOut sync.Map
-
-// scannedKey has all that decides which files are examined. The projects of one nightly run may share a service's name and its image.
-type scannedKey struct{ image, mounts, program string }
-
-// findCompiledOut returns the path of an executable whose SDK is compiled out, or "".
-func findCompiledOut(ctx context.Context, c *project.Container) (found string, err error) {
-	key := scannedKey{image: c.Resolved.Ref + c.Resolved.Path}
-	for _, m := range c.Mounts {
-		key.mounts += m.Store.Source + ":" + m.Target + "\n"
-	}
-	roots := []string{"/opt/antithesis", "/usr/local/bin"}
-	if args := inspect.LaunchOf(c).Args; len(args) > 0 && strings.Contains(args[0], "/") {
-		key.program = args[0]
-		if !path.IsAbs(key.program) {
-			key.program = path.Join("/", cmp.Or(c.WorkingDir, c.Resolved.WorkingDir), key.program)
-		}
-		roots = append(roots, key.program)
-	}
-	if known, isKnown := compiledOut.Load(key); isKnown {
-		return known.(string), nil
-	}
-
-	err = serviceimage.Walk(ctx, c, roots, func(name string, mode fs.FileMode, content io.Reader) error {
-		if found != "" || mode&0o111 == 0 || inspect.IsDatastoreProgram(name, builtin.Protocols()) {
-			return nil
-		}
-		isCompiledOut, err := sdk.IsCompiledOut(content)
-		if isCompiledOut {
-			found = name
-		}
-		return err
-	})
-	if err == nil {
-		compiledOut.Store(key, found)
-	}
-	return found, err
 }
 
 // Start starts the project as Compose would, and returns when it is ready for its tests.

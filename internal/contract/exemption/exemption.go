@@ -28,12 +28,18 @@ type Holder interface{ Exemptions() Set }
 // Label is the label with which a service of an Antithesis setup exempts itself.
 const Label = "com.antithesis.exclude_from_faults"
 
-var classNames = map[string]Set{"network": Network, "pause": Pause, "stop": Stop, "kill": Kill, "true": All}
+var classNames = map[string]Set{"network": Network, "pause": Pause, "stop": Stop, "kill": Kill, "true": All, "false": 0}
 
-// Parse reads a value of [Label], such as "network,kill". It skips the names of other platforms' faults.
-func Parse(list string) (s Set) {
+// Parse reads a value of [Label], such as "network,kill". It also returns the names that it does not know, which may be those of another
+// platform's faults.
+func Parse(list string) (s Set, unknown []string) {
 	for name := range strings.SplitSeq(list, ",") {
-		s |= classNames[strings.ToLower(strings.TrimSpace(name))]
+		name = strings.ToLower(strings.TrimSpace(name))
+		class, isKnown := classNames[name]
+		if !isKnown && name != "" {
+			unknown = append(unknown, name)
+		}
+		s |= class
 	}
-	return s
+	return s, unknown
 }

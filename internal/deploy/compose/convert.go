@@ -97,6 +97,7 @@ func (c *converter) addService(name string) error {
 }
 
 func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Container, error) {
+	exemptions, unknownExemptions := exemption.Parse(s.Labels[exemption.Label])
 	container := &project.Container{
 		Node:     nodeName(s, replica),
 		Service:  s.Name,
@@ -122,7 +123,9 @@ func (c *converter) containerOf(s types.ServiceConfig, replica int) (*project.Co
 		Ports:      portsOf(s),
 		Published:  publishedPortsOf(s),
 		Sites:      sitesOf(s),
-		Exemptions: exemption.Parse(s.Labels[exemption.Label]),
+
+		Exemptions:        exemptions,
+		UnknownExemptions: unknownExemptions,
 
 		ReadOnlyRoot:        s.ReadOnly,
 		Limits:              limitsOf(s),

@@ -82,6 +82,8 @@ type Container struct {
 	Sites []string `json:"-"`
 	// Exemptions are those of the service's label. They apply only to a project's own tests.
 	Exemptions exemption.Set `json:"-"`
+	// UnknownExemptions are the words of that label that name no class of faults.
+	UnknownExemptions []string `json:"-"`
 
 	Mounts       []Mount
 	VolumesFrom  []VolumeSource    `json:"-"` // for trust, Mounts has what the files declare

@@ -22,7 +22,10 @@ type Family struct {
 	// Words are the lower-case words in the name of an image or a program that suggest such a server: "postgres", "patroni". They say only
 	// what is worth waiting for. The server's responses decide what it is.
 	Words []string
-	Probe Probe
+	// WithoutAssertions are the programs that the vendor releases with an SDK for assertions compiled out. Unlike a project's own
+	// programs, they do not keep a run from being valid.
+	WithoutAssertions []string
+	Probe             Probe
 	// PeerPorts are the well-known ports between members. No probe is sent to them, because a stray connection can do harm.
 	PeerPorts []int
 	// About holds for every server of the family. It has the fields that [Family.Complete] reads, and in Recommended the Workload, Rate and

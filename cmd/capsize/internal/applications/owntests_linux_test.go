@@ -185,9 +185,34 @@ func TestADriverWithTheRaceDetectorRepeatsExactly(t *testing.T) {
 
 func TestACompiledOutSDKIsNotValid(t *testing.T) {
 	t.Parallel()
+	const template = "/opt/antithesis/test/v1/main/"
+	for _, c := range []struct{ name, setup, want string }{
+		{"a helper", "mv program cases/full/helper_checker", template + "helper_checker"},
+		{"named after a datastore", "mv program cases/full/etcd-checker", template + "etcd-checker"},
+		{"behind a link", "mv program app/checker && ln -s /app/checker cases/full/helper_checker", "/app/checker"},
+		{"in PATH", "mv program app/sh && sed -i 's|PYTHONPATH: /app|PATH: \"/usr/bin:/bin:/app\", &|' compose.yaml", "/app/sh"},
+		{"a datastore's release", "mv program cases/full/etcdctl", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, ownTests)
+			p.write("program", "\x7fELF dep github.com/antithesishq/antithesis-sdk-go")
+			p.run(c.setup, 0)
+			if c.want == "" {
+				p.run(runOwnTests, exitcode.Valid)
+				return
+			}
+			p.shows(runOwnTests, exitcode.Unknown, "compiled out of client:"+c.want)
+		})
+	}
+}
+
+func TestMistakesInTheLayoutAreNamed(t *testing.T) {
+	t.Parallel()
 	p := newProject(t, ownTests)
-	p.write("cases/full/helper_checker", "\x7fELF dep github.com/antithesishq/antithesis-sdk-go")
-	p.shows(runOwnTests, exitcode.Unknown, "compiled out of client:/opt/antithesis/test/v1/main/helper_checker")
+	p.write("cases/full/paralel_driver_add", "#!/bin/sh\n")
+	p.run(`sed -i 's|^  store:|&\n    labels: {com.antithesis.exclude_from_faults: "pause,netwrok"}|' compose.yaml`, 0)
+	p.shows(runOwnTests, exitcode.Valid, "main/paralel_driver_add is left out", `"netwrok" in the label of store has no effect`)
 }
 
 func TestAPlanNamesItsOwnCommands(t *testing.T) {

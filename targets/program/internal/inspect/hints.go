@@ -76,12 +76,6 @@ func isDatastoreImage(c *project.Container, datastores []nodes.Protocol) bool {
 	return slices.ContainsFunc(datastores, isSuggested) || foreignOf(c, nil) != nil
 }
 
-// IsDatastoreProgram reports whether a file is named like a program of a known datastore, such as etcd or etcdctl.
-func IsDatastoreProgram(file string, datastores []nodes.Protocol) bool {
-	isItsPrefix := func(word string) bool { return strings.HasPrefix(path.Base(file), word) }
-	return slices.ContainsFunc(datastores, func(p nodes.Protocol) bool { return slices.ContainsFunc(p.Family.Words, isItsPrefix) })
-}
-
 func isProxy(c *project.Container) bool {
 	return isNamed(c, project.ProxyProducts) || isNamed(c, project.ProxyWords)
 }

@@ -74,6 +74,7 @@ type inspection struct {
 
 	foundTests    plans.TestCommands // in the containers' files
 	notExecutable []string           // the files there that would be tests
+	withoutKind   []string           // the executables there that are neither tests nor helpers
 }
 
 // hostTimeout limits each call that only depends on the engine or on an agent, so that one that hangs cannot block the command forever.

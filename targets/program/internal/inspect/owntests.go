@@ -145,7 +145,11 @@ func (in *inspection) considerTest(service, file string, mode fs.FileMode) {
 	name := testcommand.Name(strings.TrimPrefix(file, testcommand.Layout+"/"))
 	isInTemplate := path.Dir(path.Dir(file)) == testcommand.Layout && !strings.HasPrefix(name.Template(), "helper_")
 	switch {
-	case !isInTemplate || name.Kind() == "" || mode.IsDir():
+	case !isInTemplate || mode.IsDir() || strings.HasPrefix(path.Base(file), "helper_"):
+	case name.Kind() == "":
+		if mode&0o111 != 0 {
+			in.withoutKind = append(in.withoutKind, string(name))
+		}
 	case mode&0o111 == 0:
 		in.notExecutable = append(in.notExecutable, string(name))
 	default:
@@ -195,12 +199,24 @@ func (in *inspection) concludeTests(ctx context.Context) (plans.Inspection, erro
 	choices := in.choicesOf(c)
 	choices.addTo(&found)
 
-	var notes []string
+	lines := []string{"tests: " + describeTests(choices.Tests), "members: " + describeRoles(choices.TestRoles())}
+	return plans.Inspection{Found: found, Summary: append(lines, in.summarizeProject(c, choices, in.notesOnLayout())...)}, nil
+}
+
+// notesOnLayout names the parts of a setup that have no effect, because they may be mistakes.
+func (in *inspection) notesOnLayout() (notes []string) {
 	for _, name := range in.notExecutable {
 		notes = append(notes, name+" is left out, because it is not executable")
 	}
-	lines := []string{"tests: " + describeTests(choices.Tests), "members: " + describeRoles(choices.TestRoles())}
-	return plans.Inspection{Found: found, Summary: append(lines, in.summarizeProject(c, choices, notes)...)}, nil
+	for _, name := range in.withoutKind {
+		notes = append(notes, name+" is left out, because its name begins with no kind of command")
+	}
+	for _, service := range in.project.ServiceNames() {
+		for _, word := range in.project.Replicas(service)[0].UnknownExemptions {
+			notes = append(notes, fmt.Sprintf("%q in the label of %s has no effect: use network, pause, stop or kill", word, service))
+		}
+	}
+	return notes
 }
 
 func describeTests(all []testcommand.Command) string {

@@ -17,7 +17,7 @@ import (
 	"github.com/capsize-dev/capsize/targets/internal/rootfs"
 )
 
-// Visitor gets a file by its path in a container. The content is empty unless the file is regular.
+// Visitor gets a file by its path in a container. The content of a link is its destination, and that of a directory is empty.
 type Visitor = func(name string, mode fs.FileMode, content io.Reader) error
 
 // Walk visits the files that a container starts with, at and below some paths. They are those of its image, which must have been
@@ -98,6 +98,13 @@ func walkTree(tree, mountPoint, root string, visit Visitor) error {
 		}
 
 		name := path.Join(root, filepath.ToSlash(strings.TrimPrefix(file, start)))
+		if info.Mode()&fs.ModeSymlink != 0 {
+			destination, err := os.Readlink(file)
+			if err != nil {
+				return err
+			}
+			return visit(name, info.Mode(), strings.NewReader(destination))
+		}
 		if !info.Mode().IsRegular() {
 			return visit(name, info.Mode(), strings.NewReader(""))
 		}
