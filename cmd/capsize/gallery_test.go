@@ -15,7 +15,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -278,7 +277,7 @@ func keepExhibit(t *testing.T, from, to string) string {
 // found returns the tables of what the gallery shows and what the faults cost, for the manual.
 func found(t *testing.T) (text, costs string) {
 	costs = "| target | reads slow or unavailable | writes slow or unavailable | recovery time | p99 write latency | aborted |\n| --- | --: | --: | --: | --: | --: |\n"
-	text = "| target | tested version | anomalies found (in how many runs) | last measured | plan |\n| --- | --- | --- | --- | --- |\n"
+	text = "| plan | tested version | runs | anomalies, with their numbers of runs |\n| --- | --- | --: | --- |\n"
 	for _, e := range exhibits() {
 		var sum tally
 		if err := json.Unmarshal([]byte(capsizetest.ReadFile(t, filepath.Join(gallery, e.name, "tally.json"))), &sum); err != nil {
@@ -290,16 +289,16 @@ func found(t *testing.T) (text, costs string) {
 		}
 		var all []string
 		for _, name := range slices.Sorted(maps.Keys(sum.Names)) {
-			all = append(all, fmt.Sprintf("%s in %d of %d", name, sum.Names[name], sum.Runs))
+			all = append(all, fmt.Sprintf("%s (%d)", name, sum.Names[name]))
 		}
 		if len(all) == 0 {
-			all = append(all, fmt.Sprintf("none in %d runs", sum.Runs-sum.Unknown))
+			all = append(all, "none")
 		}
+		anomalies := strings.Join(all, ", ")
 		if sum.Unknown > 0 {
-			all = append(all, fmt.Sprintf("%d inconclusive", sum.Unknown))
+			anomalies += fmt.Sprintf("; %d inconclusive", sum.Unknown)
 		}
-		text += fmt.Sprintf("| `%s` | %s | %s | %s | [%s](../../results/gallery/%[5]s/repro.yaml) |\n", info.Target, sum.Version,
-			strings.Join(all, ", "), info.Started.Format(time.DateOnly), e.name)
+		text += fmt.Sprintf("| [%s](../../results/gallery/%[1]s/repro.yaml) | %s | %d | %s |\n", e.name, sum.Version, sum.Runs, anomalies)
 		if row := "| `" + info.Target + "` | "; sum.Figures != nil && !strings.Contains(costs, row) { // of a target's first plan
 			costs += row + strings.Join(sum.Figures, " | ") + " |\n"
 		}
