@@ -28,13 +28,21 @@ import (
 //go:embed targets/program/spawner/*.go
 var nodeSource embed.FS
 
-//go:embed targets/program/examples/application targets/program/examples/compose targets/program/examples/relay
+//go:embed targets/program/examples/application targets/program/examples/compose targets/program/examples/tests
+//go:embed targets/program/examples/relay targets/program/examples/kv targets/program/examples/journal targets/program/examples/maelstrom
+//go:embed cmd/cli/testdata/own
 var examples embed.FS
 
-// Examples has a directory for each project that a guide uses. It is exported only for capsize init, and its files may change in any
-// release.
-func Examples() fs.FS {
-	projects, _ := fs.Sub(examples, "targets/program/examples") // the path is valid
+// Examples returns the projects that the guides use, by their names. It is exported only for capsize init, and its files may change in
+// any release.
+func Examples() map[string]fs.FS {
+	const dir = "targets/program/examples"
+	projects := map[string]fs.FS{}
+	entries, _ := examples.ReadDir(dir) // the paths are embedded, so they are valid
+	for _, entry := range entries {
+		projects[entry.Name()], _ = fs.Sub(examples, dir+"/"+entry.Name())
+	}
+	projects["scoreboard"], _ = fs.Sub(examples, "cmd/cli/testdata/own")
 	return projects
 }
 

@@ -311,7 +311,7 @@ func TestAClientInPythonWorksBesideEitherKindOfServer(t *testing.T) {
 	}
 
 	inBothSimulators(t, func(t *testing.T, isSupervised bool) {
-		file := fmt.Sprintf("run: go run %s/kv\nclient: /usr/bin/python3 %[1]s/client.py\nport: 8080\nnodes: 1\n", examples)
+		file := fmt.Sprintf("run: go run %s/kv\nclient: /usr/bin/python3 %[1]s/kv/client.py\nport: 8080\nnodes: 1\n", examples)
 		if isSupervised {
 			file += "empty: ':'\n"
 		}

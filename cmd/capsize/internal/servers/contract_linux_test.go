@@ -72,7 +72,7 @@ func TestServersThatLackOperations(t *testing.T) {
 	})
 	run("the client says so", func(p project) {
 		nativetest.Need(testtier.System(p.T), "/usr/bin/python3")
-		p.write("client.py", strings.Replace(capsizetest.ReadFile(p.T, root+"/targets/program/examples/client.py"), "def answer(call):\n",
+		p.write("client.py", strings.Replace(capsizetest.ReadFile(p.T, root+"/targets/program/examples/kv/client.py"), "def answer(call):\n",
 			"def answer(call):\n    if call['f'] == 'cas':\n        return {'unsupported': True}\n", 1))
 		p.typed(contractRun+"--time-limit 2s -c 2 --client '/usr/bin/python3 {here}/client.py'"+partial+"no-query", 0, noCAS, `response {"unsupported": true}`)
 	})

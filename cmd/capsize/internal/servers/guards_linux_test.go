@@ -39,7 +39,7 @@ func TestASecretThatTheServerRepeatsIsInNoOutput(t *testing.T) {
 func TestASecretThatAClientRepeatsIsInNoOutput(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, "/usr/bin/python3")
-	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(capsizetest.ReadFile(t, root+"/targets/program/examples/client.py"),
+	p.write("leaky.py", "import os, urllib.parse\n"+strings.Replace(capsizetest.ReadFile(t, root+"/targets/program/examples/kv/client.py"),
 		"def answer(call):\n", `def answer(call):
     if call["key"] != "capsize":  # which asks whether the server is ready
         password = os.environ["PW"]

@@ -54,7 +54,7 @@ func newProject(t *testing.T, programs ...string) project {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.write("client.py", capsizetest.ReadFile(t, examples+"client.py"))
+	p.write("client.py", capsizetest.ReadFile(t, examples+"kv/client.py"))
 	return p
 }
 

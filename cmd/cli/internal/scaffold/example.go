@@ -1,9 +1,11 @@
 package scaffold
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,13 +18,7 @@ import (
 )
 
 // ExampleNames returns the names of the projects that [Project.WriteExample] can write.
-func ExampleNames() (names []string) {
-	entries, _ := fs.ReadDir(capsize.Examples(), ".") // they are embedded
-	for _, entry := range entries {
-		names = append(names, entry.Name())
-	}
-	return names
-}
+func ExampleNames() []string { return slices.Sorted(maps.Keys(capsize.Examples())) }
 
 // WriteExample writes the project of a guide to a new directory with its name.
 func (pr Project) WriteExample(name string) error {
@@ -35,8 +31,11 @@ func (pr Project) WriteExample(name string) error {
 		return fmt.Errorf("cannot write the example: %w", err)
 	}
 
-	files, _ := fs.Sub(capsize.Examples(), name) // the name is valid
+	files := capsize.Examples()[name]
 	err := os.CopyFS(name, files)
+	if err == nil {
+		err = makeScriptsExecutable(name, files)
+	}
 	if _, notGo := fs.Stat(files, "main.go"); err == nil && notGo == nil { // a module cannot embed the go.mod of another
 		err = os.WriteFile(filepath.Join(name, "go.mod"), []byte("module "+name+"\n\ngo 1.27\n"), 0o644)
 	}
@@ -47,4 +46,18 @@ func (pr Project) WriteExample(name string) error {
 	pr.printFact("", "wrote the example to the directory "+name)
 	console.PrintSteps(pr.Stdout, "cd "+name)
 	return nil
+}
+
+// makeScriptsExecutable restores the modes that embedding has lost.
+func makeScriptsExecutable(dir string, files fs.FS) error {
+	return fs.WalkDir(files, ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content, err := fs.ReadFile(files, file)
+		if err != nil || !bytes.HasPrefix(content, []byte("#!")) {
+			return err
+		}
+		return os.Chmod(filepath.Join(dir, file), 0o755)
+	})
 }
