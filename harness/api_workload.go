@@ -88,6 +88,8 @@ type Workload struct {
 	// Name identifies the workload in plans and stored runs. It implies nothing about the workload's behavior.
 	Name string
 	Doc  string // one line
+	// Details has further sentences for "capsize explain", if any.
+	Details string
 	// Datatype says what each key holds: "register", "list", "set", "counter", "queue", "lock", "fenced-lock" or "log". It decides which
 	// call templates of a user's server the workload needs, and a swarm favors lists. It is empty for any other kind of data, and
 	// "requests" if the workload sends only those of an [Application]. It is "tests" if a project's own commands are the load.

@@ -32,6 +32,7 @@ func Bank() harness.Workload {
 	return harness.Workload{
 		Name:    "bank",
 		Doc:     "transfer money between eight accounts and check that the total balance never changes",
+		Details: "Every read must have all accounts, the same total and no negative balance. It cannot check `read-committed`.",
 		New:     newBank,
 		Invoke:  invoker(invokeBank),
 		Accepts: accepts[BankClient]("bank"),

@@ -36,6 +36,9 @@ func ConsumerGroup() harness.Workload {
 	return harness.Workload{
 		Name: groupName,
 		Doc:  "append to ordered logs, and consume them as a queue, in a group that commits its offsets",
+		Details: "Each node has a member of one group, which commits after every poll, and rejoins every 5 to 25 s. A record may " +
+			"be delivered again until it has been committed, but only one commit of it may succeed. The workload needs a client in Go, " +
+			"and Kafka has one.",
 		New: func(load harness.Load) (calls, final harness.Generator) {
 			g := &groupCalls{nodes: max(len(load.Nodes), 1), members: map[int]*groupMember{}}
 			for number := range cmp.Or(load.Keys, partitionsInUse) {

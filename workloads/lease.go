@@ -33,8 +33,10 @@ const (
 // same, so that a lock that never ends is seen.
 func Lease() harness.Workload {
 	return harness.Workload{
-		Name:    "lease",
-		Doc:     "acquire locks with a 3 s lease, then release them or let them expire",
+		Name: "lease",
+		Doc:  "acquire locks with a 3 s lease, then release them or let them expire",
+		Details: "A lease is valid until its release begins, or for 99% of its duration from when the request was sent. A run " +
+			"without contention or expiries is inconclusive.",
 		New:     newLease,
 		Invoke:  invoker(invokeLease),
 		Accepts: accepts[LeaseClient]("lease"),

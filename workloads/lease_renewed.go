@@ -23,9 +23,10 @@ type RenewingClient interface {
 func RenewedLease() harness.Workload {
 	const name = "renewed-lease"
 	return harness.Workload{
-		Name: name,
-		Doc:  "like lease, but holders renew their leases, sometimes too late",
-		New:  newRenewedLease,
+		Name:    name,
+		Doc:     "like lease, but holders renew their leases, sometimes too late",
+		Details: "A successful renewal claims that the client has held the lock all along.",
+		New:     newRenewedLease,
 		Invoke: invoker(func(ctx context.Context, client RenewingClient, call harness.Call) (harness.Result, error) {
 			if ms, isLength := call.Value.(int64); call.F == lease.Renew && isLength {
 				return done(0, client.RenewLease(ctx, call.Key, time.Duration(ms)*time.Millisecond))

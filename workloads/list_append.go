@@ -12,8 +12,10 @@ import (
 // Observations", 2020). The history has txn, with lists of [append key element] and [r key list].
 func ListAppend() harness.Workload {
 	return harness.Workload{
-		Name:         "list-append",
-		Doc:          "run transactions that read several lists and append unique elements to them",
+		Name: "list-append",
+		Doc:  "run transactions that read several lists and append unique elements to them",
+		Details: "The history is checked for every isolation level. The reads reveal the order of the writes, so this is the " +
+			"best workload for `--require serializable`.",
 		New:          newListAppend,
 		Invoke:       transactions("list-append", stepPush, stepRead),
 		Accepts:      accepts[TxnClient]("list-append"),

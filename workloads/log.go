@@ -56,8 +56,11 @@ func logWorkload[C LogClient](name, doc string, deletes bool) harness.Workload {
 		kinds = append(kinds, logs.Delete)
 	}
 	return harness.Workload{
-		Name:     name,
-		Doc:      doc,
+		Name: name,
+		Doc:  doc,
+		Details: "Each node has three subscribers: one tails the log, one subscribes again after each delivery, and one waits at " +
+			"a future offset. The other clients write, so `--concurrency` must be at least `4n`. `--keys` is the number of logs. A " +
+			"stalled subscription is not a violation. If the server discards old records by itself, set `retention`.",
 		Datatype: "log",
 		New: func(load harness.Load) (calls, final harness.Generator) {
 			l := newLogCalls(load, deletes)

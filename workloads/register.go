@@ -33,6 +33,7 @@ func Register() harness.Workload {
 	return harness.Workload{
 		Name:         "register",
 		Doc:          "read, write and compare-and-set registers",
+		Details:      "A lost write is visible only until it is overwritten, so use `register-once` or `set` to count lost writes.",
 		Datatype:     "register",
 		New:          newRegister,
 		Invoke:       invoker(invokeRegister),

@@ -14,8 +14,10 @@ import (
 func Requests() harness.Workload {
 	const name = "requests"
 	return harness.Workload{
-		Name:     name,
-		Doc:      "send only an application's named requests, without checking their data",
+		Name: name,
+		Doc:  "send only an application's named requests, without checking their data",
+		Details: "This is the workload of a plan that has only named calls. Its valid verdict says nothing about data, unless " +
+			"the plan has checks.",
 		Datatype: name,
 		New:      func(harness.Load) (calls, final harness.Generator) { return gen.Of(), nil },
 		Invoke: func(_ context.Context, _ harness.Client, call harness.Call) (harness.Result, error) {

@@ -34,6 +34,11 @@ const (
 // StuckLock is the anomaly of a lock that outlives its lease.
 const StuckLock = "stuck lock"
 
+// Vocabulary returns the names of the anomalies that only leases have, with their meanings.
+func Vocabulary() []checkers.Term {
+	return []checkers.Term{{Name: StuckLock, Means: "without any fault, a lock stayed unavailable long after its last lease had expired"}}
+}
+
 const (
 	// early is the share of a lease that a holder does not rely on, because servers round and clocks drift.
 	early = 0.01

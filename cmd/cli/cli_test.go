@@ -131,6 +131,7 @@ func (c *hangingClient) Read(ctx context.Context, key string) (int64, bool, int6
 
 // TestScripts runs the scripts in testdata/script, which are command lines with the expected output.
 func TestScripts(t *testing.T) {
+	testtier.Checkout(t, "../..")
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "script"), UpdateScripts: *update, RequireUniqueNames: true,

@@ -3,16 +3,14 @@ package cli
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/checkers/convergence"
-	"github.com/capsize-dev/capsize/checkers/isolation"
-	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
+	"github.com/capsize-dev/capsize/cmd/cli/internal/lookup"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/advice"
@@ -36,9 +34,11 @@ func (a *app) explainCommand() *cobra.Command {
 	var e explanation
 	var r reading
 	var o output
+	const needs = "needs one history file, run or term"
+	examples := []string{"latest-failed", "FILE", "write skew"}
 	c := &cobra.Command{
-		Use:   "explain RUN|FILE",
-		Short: "show each violation with the operations that prove it",
+		Use:   "explain RUN|FILE|TERM",
+		Short: "show the proof of each violation, or define a term",
 		Long: `explain rechecks a run or a history file and describes each violation
 separately. It accepts the same input as capsize check. For each violation,
 explain names and defines the anomaly, and shows a counterexample: a few
@@ -57,6 +57,10 @@ file covers the first violation on each key. If you pass the saved file to
 capsize check, it reports a violation too. Without --jsonl or --edn, explain
 writes no files.
 
+With a term instead of a run, explain prints its entry of the reference. A term
+is the name of an anomaly, a guarantee, a fault, a workload, a plan key, a rule,
+a datastore, a command or a system call, or a word of the glossary.
+
 Exit codes:
 
   0    valid
@@ -67,9 +71,16 @@ Exit codes:
   130  interrupted`,
 		Example: `  capsize explain latest-failed
   capsize explain latest-failed --key k7 --jsonl k7.jsonl
-  capsize explain history.edn --model cas-register --edn witness.edn`,
-		Args: takes(1, 1, "needs one history file or run", "latest-failed", "FILE"),
+  capsize explain history.edn --model cas-register --edn witness.edn
+  capsize explain write skew`,
+		Args: takes(1, math.MaxInt, needs, examples...),
 		RunE: func(c *cobra.Command, args []string) error {
+			if isTerm, err := a.explainTerm(c.Root(), args, o); isTerm {
+				return err
+			}
+			if err := takes(1, 1, needs, examples...)(c, args); err != nil {
+				return err
+			}
 			e.oneKey = c.Flags().Changed("key")
 			return a.explain(c.Context(), args[0], e, r, o)
 		},
@@ -127,17 +138,7 @@ func (a *app) presentExplained(res harness.Results, o output) error {
 	if err != nil {
 		return err
 	}
-	return report.Explain(a.Stdout, in, meaning, a.textOptions(o))
-}
-
-// meaning explains the name of an anomaly.
-func meaning(name string) string {
-	for _, term := range slices.Concat(linearizable.Vocabulary(), isolation.Vocabulary(), convergence.Vocabulary(), logs.Vocabulary()) {
-		if term.Name == name {
-			return term.Means
-		}
-	}
-	return ""
+	return report.Explain(a.Stdout, in, lookup.Meaning, a.textOptions(o))
 }
 
 // writeWitness writes the operations that prove the violations to the files of the options. flags are those

@@ -41,8 +41,9 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "CQL",
-		Words: []string{"cassandra", "scylla"},
+		Manual: notesForUsers,
+		Title:  "CQL",
+		Words:  []string{"cassandra", "scylla"},
 		Probe: product.Probe{
 			Request: optionsRequest,
 			Matches: func(reply []byte) bool { return bytes.HasPrefix(reply, []byte(supportedResponse)) },

@@ -27,6 +27,7 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
+		Manual:            notesForUsers,
 		Title:             "etcd's protocol",
 		Words:             []string{"etcd"},
 		WithoutAssertions: []string{"etcd", "etcdctl", "etcdutl"},

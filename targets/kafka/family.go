@@ -31,9 +31,10 @@ const cannotWipe = "a KRaft controller must not rejoin its quorum with an empty 
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "Kafka's protocol",
-		Words: []string{"kafka", "redpanda"},
-		Probe: product.Probe{Request: probeRequest, Matches: isProbeResponse},
+		Manual: notesForUsers,
+		Title:  "Kafka's protocol",
+		Words:  []string{"kafka", "redpanda"},
+		Probe:  product.Probe{Request: probeRequest, Matches: isProbeResponse},
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.OrderedLog},
 			Source:      sources,

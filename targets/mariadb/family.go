@@ -35,9 +35,10 @@ const tidbFailover = 20 * time.Second
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "MySQL's protocol",
-		Words: []string{"mysql", "mysqld", "mariadb", "mariadbd", "galera", "percona", "tidb"},
-		Probe: product.Probe{Rank: product.Greeting, Matches: isGreeting, Finish: finishHandshake},
+		Manual: notesForUsers,
+		Title:  "MySQL's protocol",
+		Words:  []string{"mysql", "mysqld", "mariadb", "mariadbd", "galera", "percona", "tidb"},
+		Probe:  product.Probe{Rank: product.Greeting, Matches: isGreeting, Finish: finishHandshake},
 		// These are Galera's. A connection to port 4444 aborts a state transfer.
 		PeerPorts: []int{4444, 4567, 4568},
 		About: harness.About{

@@ -23,9 +23,10 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "MongoDB's protocol",
-		Words: []string{"mongo", "mongod", "mongodb", "mongos"},
-		Probe: product.Probe{Rank: product.OverHTTP, Matches: isHTTPResponse},
+		Manual: notesForUsers,
+		Title:  "MongoDB's protocol",
+		Words:  []string{"mongo", "mongod", "mongodb", "mongos"},
+		Probe:  product.Probe{Rank: product.OverHTTP, Matches: isHTTPResponse},
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable, harness.DefiniteErrors},
 			Source:      defaultsPage + " " + rollbacksPage,

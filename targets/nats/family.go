@@ -23,6 +23,7 @@ import (
 
 func family() *product.Family {
 	return &product.Family{
+		Manual:            notesForUsers,
 		Title:             "the NATS protocol",
 		Words:             []string{"nats"},
 		WithoutAssertions: []string{"nats-server"},

@@ -35,7 +35,8 @@ const (
 
 func family() *product.Family {
 	return &product.Family{
-		Title: "PostgreSQL's protocol",
+		Manual: notesForUsers,
+		Title:  "PostgreSQL's protocol",
 		Words: []string{
 			"postgres", "postgresql", "postgis", "timescaledb", "patroni", "spilo", "cockroach", "cockroachdb", "yugabyte", "yugabyted",
 		},

@@ -20,6 +20,7 @@ const cannotWipe = "a RabbitMQ node with an empty disk cannot rejoin until it ha
 
 func family() *product.Family {
 	return &product.Family{
+		Manual:    notesForUsers,
 		Title:     "AMQP",
 		Words:     []string{"rabbitmq"},
 		Probe:     product.Probe{Request: "AMQP\x00\x00\x09\x01", Matches: isConnectionStart},

@@ -27,8 +27,9 @@ var anyReply = regexp.MustCompile(`^([+-][^\x00]*|\$-?\d+)\r\n`)
 // family promises what holds without automatic failover. Sentinel and Redis Cluster replace that promise.
 func family() *known.Family {
 	return &known.Family{
-		Title: "the Redis protocol",
-		Words: []string{"redis", "valkey"},
+		Manual: notesForUsers,
+		Title:  "the Redis protocol",
+		Words:  []string{"redis", "valkey"},
 		// Small Redis servers often crash on other input, whereas HTTP servers reject a PING.
 		Probe: known.Probe{Rank: known.Fragile, Request: "*1\r\n$4\r\nPING\r\n", Matches: anyReply.Match},
 		About: harness.About{

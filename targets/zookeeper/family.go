@@ -25,6 +25,7 @@ var healthReply = regexp.MustCompile(`^(imok|ruok is not executed)`)
 
 func family() *product.Family {
 	return &product.Family{
+		Manual:    notesForUsers,
 		Title:     "ZooKeeper's protocol",
 		Words:     []string{"zookeeper", "zkserver"},
 		Probe:     product.Probe{Rank: product.Short, Request: "ruok", Matches: healthReply.Match},

@@ -33,7 +33,7 @@ const (
 var outsideModule = []string{
 	galleryDir, "cmd/cli/testdata/released/", "cmd/capsize/internal/same/testdata/", "docs/",
 	"cmd/capsize/internal/applications/testdata/", "cmd/capsize/internal/compose/testdata/", "checkers/testdata/",
-	"harness/report/internal/run/testdata/",
+	"harness/report/internal/run/testdata/", "cmd/cli/testdata/script/",
 }
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.

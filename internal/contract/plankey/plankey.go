@@ -30,7 +30,9 @@ type Key struct {
 	Help string
 	// InFile replaces Help in the manual, if the key does not take the same value as its flag.
 	InFile string
-	// Page is the part of the manual that has the details, such as "calls.md#rules".
+	// Details has the sentences that the reference adds to Help. A blank line separates paragraphs.
+	Details string
+	// Page is the part of the manual that shows the key in use, such as "faults.md#schedules".
 	Page string
 
 	index int // of the field

@@ -20,6 +20,9 @@ var harmlessVariables = []string{
 	"ZK_SERVER_HEAP",
 }
 
+// HarmlessVariables returns the environment variables that a plan may set for a built-in target without trust.
+func HarmlessVariables() []string { return slices.Clone(harmlessVariables) }
+
 // plainValue matches a single word that is no option. Start scripts put values into command lines, often without quotes.
 var plainValue = regexp.MustCompile(`^([[:alnum:]][\w.,:=+/-]*)?$`)
 

@@ -17,6 +17,8 @@ import (
 
 // Family describes the datastores that speak one protocol.
 type Family struct {
+	// Manual has what users must know about the datastore, besides what its other declarations say.
+	Manual Manual
 	// Title is the protocol as a sentence names it: "the Redis protocol", "AMQP".
 	Title string
 	// Words are the lower-case words in the name of an image or a program that suggest such a server: "postgres", "patroni". They say only

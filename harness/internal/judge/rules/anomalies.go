@@ -34,6 +34,11 @@ var corruptValues = &Rule{
 		"other than an empty one, 0 or false. This counts if the server did so before any fault, or if the node's files had been " +
 		"damaged. Without damage, it is a violation whatever the target promises.",
 	Remedy: remedy.Textf("compare the response in history.jsonl with the values that were written to its key"),
+	Findings: []Finding{{
+		Name:    "corrupt value",
+		Means:   "A read returned something that is not a value.",
+		Example: "A client writes 7, and a later read returns bytes that are not a number.",
+	}},
 	Apply: func(p *Pass) {
 		if corrupt, parsed := corruptReads(p.Screened); len(corrupt) > 0 {
 			p.Find(corruptFinding(p.Screened, corrupt, parsed))

@@ -28,6 +28,11 @@ var failedAssertions = &Rule{
 	Doc: "No Always assertion may be false, and no Unreachable assertion may be reached, in any service and at any time. That is a " +
 		"violation whatever the target promises. Each message is a finding of its own.",
 	Remedy: remedy.Textf("read the assertion's details, and the code at its place"),
+	Findings: []Finding{{
+		Name:    "failed assertion",
+		Means:   "An Always assertion of a service was false, or an Unreachable one was reached.",
+		Example: "A driver asserts that a key which it has written exists, and a kill has erased that key.",
+	}},
 	Apply: func(p *Pass) {
 		failures := slices.DeleteFunc(p.Evidence(), func(e record.Event) bool { return e.Kind != record.AssertionFailed })
 		for _, message := range facts.TextsOf(failures, record.AssertionFailed) {

@@ -25,6 +25,11 @@ var failedPlanChecks = &Rule{
 		"that lasts without load is a violation, whatever the target promises. The finding names the faults since the check last passed. " +
 		"A check that needs more than " + prose.HowLong(invariant.SettlingTime) + " without load to pass has recovered late, and gets a note.",
 	Remedy: remedy.Textf("look at the rows or the output of the check; if it also failed before the load, fix the check"),
+	Findings: []Finding{{
+		Name:    "failed check",
+		Means:   "A check of the plan kept failing after the work had settled.",
+		Example: "A worker is killed between two statements, and the query for orders that shipped twice returns rows.",
+	}},
 	Apply: func(p *Pass) {
 		mayBeSlow := false
 		for _, result := range p.Info.Invariants {

@@ -27,6 +27,11 @@ var twoLeaders = &Rule{
 	Stage:  Detect,
 	Doc:    "Two nodes of one role must not both report that they lead in the same term. That violates one-leader.",
 	Remedy: compareLogs,
+	Findings: []Finding{{
+		Name:    "two leaders",
+		Means:   "Two nodes led in the same term.",
+		Example: "A candidate counts a late vote from an earlier term, and wins a term that already has a leader.",
+	}},
 	Apply: func(p *Pass) {
 		leaders := map[logPosition]record.Event{}
 		var found []record.Finding
@@ -56,6 +61,11 @@ var differentEntries = &Rule{
 	Stage:  Detect,
 	Doc:    "The nodes of one role must apply the same log entries, also after a restart. A difference violates same-entries.",
 	Remedy: compareLogs,
+	Findings: []Finding{{
+		Name:    "different entries",
+		Means:   "Two nodes applied different entries at the same position of a replicated log.",
+		Example: "A follower commits its own entry 7 without comparing it with the leader's.",
+	}},
 	Apply: func(p *Pass) {
 		applied := map[logPosition]record.Event{}
 		var found []record.Finding
@@ -95,6 +105,11 @@ var removedEntries = &Rule{
 	Stage:  Detect,
 	Doc:    "A node must not remove an entry from its log after applying it. That violates same-entries.",
 	Remedy: compareLogs,
+	Findings: []Finding{{
+		Name:    "removed entry",
+		Means:   "A node removed an entry that it had applied.",
+		Example: "A follower applies entry 7, and a new leader then makes it truncate its log at 6.",
+	}},
 	Apply: func(p *Pass) {
 		var found []record.Finding
 		for _, e := range p.Evidence() {

@@ -27,6 +27,15 @@ var crashes = &Rule{
 	Doc: "A node's process must not exit by itself, and none of its child processes may die of a fatal signal. Its log must not have a " +
 		"panic, a data race or a failed assertion. Each of these violates stays-up, which every target promises.",
 	Remedy: remedy.Textf("read the node's log in the run's directory"),
+	Findings: []Finding{{
+		Name:    "crash",
+		Means:   "A process exited although no fault had ended it, or its child died of a fatal signal.",
+		Example: "After a power loss, a server panics because its log ends in the middle of a record.",
+	}, {
+		Name:    failureInLog,
+		Means:   "A server logged a panic, a failed assertion or the report of a sanitizer, and kept running.",
+		Example: "Go's HTTP server recovers from a panic in a handler, and logs its stack.",
+	}},
 	Apply: func(p *Pass) {
 		// Two exits with the same code can be different bugs, and one must not hide the other.
 		type kind struct{ exit, identity string }

@@ -36,6 +36,11 @@ var failedTests = &Rule{
 		"errors that faults cause. The exit codes 126, 127 and 137 mean that it could not run, and a command that a fault or capsize has " +
 		"killed has not failed.",
 	Remedy: remedy.Textf("read the command's output in tests.log in its node's directory; if it only gave up during a fault, let it retry"),
+	Findings: []Finding{{
+		Name:    "failed test",
+		Means:   "One of a project's own commands exited with an error.",
+		Example: "A final command counts fewer rows than the drivers have inserted, and exits with 1.",
+	}},
 	Apply: func(p *Pass) {
 		for _, e := range p.EventsOf(record.TestFailed) {
 			failures := slices.DeleteFunc(slices.Clone(p.History.Pairs), func(op history.Pair) bool { return op.Key != e.Text || op.Outcome != history.Fail })

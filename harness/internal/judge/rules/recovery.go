@@ -42,7 +42,12 @@ var lastingOutage = &Rule{
 		"kind of operation that it served, such as a poll, may keep failing for %s and until the deadline. A node may turn operations away "+
 		"if some healthy node did so before the first fault, as a replica does. The evidence is too weak if the failures are malformed "+
 		"responses, or if the first fault came too early to show what a healthy replica does.", prose.HowLong(facts.MinOutage)),
-	Remedy:    readLogsAfterHeal,
+	Remedy: readLogsAfterHeal,
+	Findings: []Finding{{
+		Name:    noRecovery,
+		Means:   "After the last fault had healed, the system did not work again.",
+		Example: "A node accepted writes before it was killed, and rejects all of them after its restart.",
+	}},
 	Condition: available,
 	Apply: func(p *Pass) {
 		normal := facts.NormalServiceOf(p.History, p.Info)
@@ -124,7 +129,12 @@ var unreadableKey = &Rule{
 	After: []*Rule{lastingOutage},
 	Doc: "If the cluster serves requests again, some undamaged node must respond to a final read of each key that has an acknowledged " +
 		"write. The evidence is too weak if the last failure is a malformed response.",
-	Remedy:    remedy.Textf("look for the key and its error in the nodes' logs"),
+	Remedy: remedy.Textf("look for the key and its error in the nodes' logs"),
+	Findings: []Finding{{
+		Name:    "unreadable key",
+		Means:   "The cluster works again, but no node can read a key that has an acknowledged write.",
+		Example: "After a power loss, every read of one key fails with a checksum error.",
+	}},
 	Condition: keysRead,
 	Apply: func(p *Pass) {
 		if unread := p.Unread(); len(unread) > 0 && !p.HasFound(lastingOutage) {

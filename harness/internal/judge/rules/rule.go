@@ -1,7 +1,7 @@
 // Package rules declares every rule that a verdict depends on.
 //
 // A [Rule] is a value with a text for users, a remedy and a function. The function reads a [Pass], and reports through it. It cannot
-// change the results: package judge applies the reports, and decides. docs/verdict-reference.md and `capsize explain` are derived from
+// change the results: package judge applies the reports, and decides. docs/reference/rules.md and `capsize explain` are derived from
 // the same values.
 //
 // To add a rule, declare it in the file of its topic, and add it to [All]. A test fails until the topic's test file has its two examples.
@@ -35,10 +35,15 @@ type Rule struct {
 	Doc string
 	// Remedy says what to do if the rule fires, in a clause without a full stop.
 	Remedy remedy.Text
+	// Findings has the kinds of finding that the rule reports under names of its own.
+	Findings []Finding
 	// Condition is set if the rule can make a run inconclusive.
 	Condition *Condition
 	Apply     func(*Pass)
 }
+
+// Finding defines a kind of finding for users. Both texts are sentences.
+type Finding struct{ Name, Means, Example string }
 
 // Stage says when a rule applies, and what it may report.
 type Stage uint8

@@ -74,7 +74,32 @@ var failureUnderLoad = &Rule{
 		"worked before, or if the application does not sustain the load without a fault either.",
 		recovery.SlowFactor, prose.HowLong(recovery.SlowMargin), recovery.TrafficFactor, prose.Percent(recovery.LargeShare),
 		recovery.Significance, prose.HowLong(recovery.LastingTime)),
-	Remedy:    remedy.Textf("read the services' logs from that heal on, and look for connections that are never made again"),
+	Remedy: remedy.Textf("read the services' logs from that heal on, and look for connections that are never made again"),
+	Findings: []Finding{{
+		Name:    noRecoveryUnderLoad,
+		Means:   "An application recovered only when its load was taken away.",
+		Example: "After a pause of the database, retries keep the connection pool exhausted.",
+	}, {
+		Name:    lateRecovery,
+		Means:   "An application failed its requests for longer than is allowed after a heal, and then recovered.",
+		Example: "A circuit breaker stays open for three minutes after a kill of one second.",
+	}, {
+		Name:    stalledWork,
+		Means:   "An application responds, but its background work has stopped.",
+		Example: "A worker never reconnects to its queue, so orders are accepted and not shipped.",
+	}, {
+		Name:    changedResponses,
+		Means:   "The responses to a call keep a different form after a heal.",
+		Example: "A page returns status 200 with an error field instead of its products.",
+	}, {
+		Name:    lastingSlowdown,
+		Means:   "A call stays much slower after a heal.",
+		Example: "A worker falls back from notifications to polling, and never returns to notifications.",
+	}, {
+		Name:    changedTraffic,
+		Means:   "The traffic between a service and a dependency stays much higher or lower after a heal.",
+		Example: "A service marks its cache as down, and never uses it again.",
+	}},
 	Condition: available,
 	Apply: func(p *Pass) {
 		var reported []string

@@ -17,7 +17,7 @@ func (c *Comparison) answer() string {
 	case c.For != "":
 		return "For " + layout.Clean(c.For, 20) + ", " + c.choiceText() + "."
 	}
-	return layout.UpperFirst(c.choiceText()) + "."
+	return prose.UpperFirst(c.choiceText()) + "."
 }
 
 // hasRequirements reports whether the user has said what a setting must keep. Otherwise the reports give no verdicts.

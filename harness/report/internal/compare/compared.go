@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/internal/series/runcount"
 	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Compared is one target of a comparison. Shares are of the clients' time while the network was cut. All figures are of
@@ -252,7 +253,7 @@ func (c *Compared) chooseFinding() {
 	findings := c.shown.Results.Findings
 	c.told = &findings[max(slices.IndexFunc(findings, promised), 0)]
 	c.toldFolder = c.shown.Folder
-	c.Finding = cmp.Or(layout.UpperFirst(layout.Sentence(c.told.Summary)), layout.Clean(c.told.Name, 60))
+	c.Finding = cmp.Or(prose.UpperFirst(layout.Sentence(c.told.Summary)), layout.Clean(c.told.Name, 60))
 	for _, in := range c.runs {
 		if lost := run.LossFindings(in.Results); len(lost) > 0 && (lost[0].Promised || !c.told.Promised) {
 			c.told = &lost[0]

@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // story says in one sentence what was wrong, and in how many runs.
@@ -68,7 +69,7 @@ func (c *Compared) notes() []string {
 		notes = append(notes, note)
 	}
 	if i := slices.IndexFunc(c.runs, func(in figure.Input) bool { return len(in.Results.LeftOut) > 0 }); i >= 0 {
-		notes = append(notes, layout.UpperFirst(layout.Clean(c.runs[i].Results.LeftOut.String(), 200)))
+		notes = append(notes, prose.UpperFirst(layout.Clean(c.runs[i].Results.LeftOut.String(), 200)))
 	}
 	if n := len(c.Errors); n > 0 {
 		notes = append(notes, fmt.Sprintf("%s failed: %s", harness.Counted(n, "run"), c.Errors[0]))
@@ -108,7 +109,7 @@ func (c *Compared) mark() string {
 	switch {
 	case c.told != nil && c.Runs > 0:
 		glyph, words := c.label(*c.told)
-		return glyph + " " + layout.UpperFirst(words) + "."
+		return glyph + " " + prose.UpperFirst(words) + "."
 	case c.assessed.Verdict == correctness.KnownIncorrect:
 		return string(markViolated) + " Known violation."
 	}

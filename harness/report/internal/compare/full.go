@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/availability"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // The widths of the columns on both sides of a strip.
@@ -80,7 +81,7 @@ func printFindings(p *layout.Printer, r comparedRow) {
 	figures := ""
 	for _, f := range r.Figures {
 		if f.Text != "–" {
-			figures += layout.UpperFirst(f.Label) + ": " + f.String() + ". "
+			figures += prose.UpperFirst(f.Label) + ": " + f.String() + ". "
 		}
 	}
 	for _, text := range append([]string{r.Needs, r.trialsText(), r.Searched, figures + r.Notes}, r.setupText()...) {

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // comparedRow has the details of a target, as the page, the terminal and the Markdown show them.
@@ -137,7 +138,7 @@ func (r *comparedRow) trialsText() string {
 // setupText is the sentences about the regions and the configuration of a row.
 func (r *comparedRow) setupText() (sentences []string) {
 	if len(r.Regions) > 0 {
-		sentences = append(sentences, layout.UpperFirst(run.RegionsText(r.Regions))+".")
+		sentences = append(sentences, prose.UpperFirst(run.RegionsText(r.Regions))+".")
 	}
 	if r.Conditions != "" {
 		sentences = append(sentences, r.Conditions)

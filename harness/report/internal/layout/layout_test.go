@@ -6,6 +6,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // TestOutcome: the word and the exit code of each verdict. Green never stands over something that went wrong.
@@ -108,7 +109,7 @@ func TestABoundIsRoundedUp(t *testing.T) {
 
 func TestUpper(t *testing.T) {
 	for text, want := range map[string]string{"": "", "über k1": "Über k1", "a.edn:3: no": "a.edn:3: no"} {
-		if got := UpperFirst(text); got != want {
+		if got := prose.UpperFirst(text); got != want {
 			t.Errorf("%q becomes %q", text, got)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/reference"
 )
 
 // Sentence cleans a text. It removes the full stop at the end if the text is a single sentence.
@@ -21,22 +22,13 @@ func Sentence(s string) string {
 // MaxNameLength is how many characters a report shows of a name with options, of a setting, or of a log line in a note.
 const MaxNameLength = 300
 
-// LowerFirst undoes [UpperFirst], for a sentence that continues another.
+// LowerFirst undoes [prose.UpperFirst], for a sentence that continues another.
 func LowerFirst(s string) string {
 	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(word, ".:/") {
 		return s
 	}
 	first, size := utf8.DecodeRuneInString(s)
 	return string(unicode.ToLower(first)) + s[size:]
-}
-
-// UpperFirst begins a sentence with a capital letter, unless it begins with the name of a node or a file, such as "n1" or "a.edn:3:46:".
-func UpperFirst(s string) string {
-	if word, _, _ := strings.Cut(s, " "); s == "" || strings.ContainsAny(strings.TrimRight(word, ".:"), ".:/0123456789") {
-		return s
-	}
-	first, size := utf8.DecodeRuneInString(s)
-	return string(unicode.ToUpper(first)) + s[size:]
 }
 
 // TargetName returns a target's name as reports show it. A name with options may be longer, because two of them often differ only at the end.
@@ -46,9 +38,6 @@ func TargetName(target string) string {
 	}
 	return Clean(target, 60)
 }
-
-// repository is where a browser finds the pages of capsize's manual.
-const repository = "https://github.com/capsize-dev/capsize/blob/main/"
 
 // BugNote says that some runs match a known bug.
 type BugNote struct {
@@ -63,7 +52,7 @@ func BugNoteOf(bug harness.BugReference) *BugNote {
 	}
 	address := bug.Page
 	if strings.HasPrefix(address, "docs/") {
-		address = repository + address
+		address = reference.Repository + address
 	}
 	return &BugNote{Title: Clean(bug.Title, 200), Page: Clean(bug.Page, 300), Link: WebAddress(address)}
 }

@@ -119,6 +119,7 @@ func Markdown(w io.Writer, in figure.Input) error {
 	m.Block("# " + o.Glyph + " " + o.Word + ": " + layout.EscapeMarkdown(headline(in)))
 	writeGrid(&m, spreadOf(in.Results))
 	m.Fence(fullText(in))
+	writeTerms(&m, termsOf(in.Results))
 	for _, o := range figure.ExtrasOf(&in).Offers {
 		m.Block(o.Introduction)
 		m.Fence(o.Lines)

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // findingHeadline describes the example of a finding. If the checker says which operation the wrong one missed, it
@@ -23,11 +24,11 @@ func findingHeadline(f harness.Finding, phrases figure.Phrasebook) string {
 	}
 	switch {
 	case f.Guarantee == harness.Converges:
-		return layout.UpperFirst(firstSentence(f))
+		return prose.UpperFirst(firstSentence(f))
 	case len(f.Ops) == 0 || f.Guarantee == harness.Durable || layout.IsTransaction(f.Ops[0]) || figure.IsOutageFinding(f):
-		return layout.UpperFirst(cmp.Or(layout.Sentence(f.Summary), layout.Sentence(f.Explanation), layout.Clean(f.Name, 60)))
+		return prose.UpperFirst(cmp.Or(layout.Sentence(f.Summary), layout.Sentence(f.Explanation), layout.Clean(f.Name, 60)))
 	}
-	return cmp.Or(missedText(f, phrases), layout.UpperFirst(firstSentence(f)))
+	return cmp.Or(missedText(f, phrases), prose.UpperFirst(firstSentence(f)))
 }
 
 // missedText says what a node returned for the wrong operation, and what had happened before. It returns "" if that is
@@ -63,7 +64,7 @@ func missedText(f harness.Finding, phrases figure.Phrasebook) string {
 	}
 	text := fmt.Sprintf("%s, but %s %s", describe(missed), later, describe(wrong))
 	if missed.Routed { // otherwise it begins with the name of a node
-		return layout.UpperFirst(text)
+		return prose.UpperFirst(text)
 	}
 	return text
 }
@@ -95,7 +96,7 @@ func firstSentence(f harness.Finding) string {
 // exampleText explains the example of a finding whose headline is about all of them, or returns "".
 func exampleText(f harness.Finding, phrases figure.Phrasebook) string {
 	isAboutApplication := f.Guarantee == harness.Recovers && len(f.Faults) > 0 // traffic and readiness have no operations to show
-	if len(f.Ops) == 0 && !isAboutApplication || figure.CycleOf(f) != nil || findingHeadline(f, phrases) != layout.UpperFirst(layout.Sentence(f.Summary)) {
+	if len(f.Ops) == 0 && !isAboutApplication || figure.CycleOf(f) != nil || findingHeadline(f, phrases) != prose.UpperFirst(layout.Sentence(f.Summary)) {
 		return ""
 	}
 	return strings.TrimSuffix(layout.Sentence(f.Explanation), ".")

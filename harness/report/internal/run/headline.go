@@ -22,7 +22,7 @@ func headline(in figure.Input) string {
 	if r := in.Results; r.Verdict == harness.Unknown && len(r.Unconfirmed) > 0 && len(r.Findings) > 0 {
 		return "The simulator may have caused this finding: " + layout.Sentence(r.Unconfirmed[0].Summary)
 	}
-	return layout.UpperFirst(Brief(in.Results))
+	return prose.UpperFirst(Brief(in.Results))
 }
 
 // Example describes the example of one of a run's findings, in a sentence with names and values.

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 //go:embed *.html *.css
@@ -44,6 +45,7 @@ type Page struct {
 	Changes    []Change
 	Invariants []invariantRow
 	KnownBugs  []layout.BugNote
+	Terms      []term
 	Why        *whySection
 	Heat       *figure.Heatmap
 	Clients    *figure.ClientsPicture
@@ -114,7 +116,7 @@ func PageOf(in figure.Input) Page {
 		Grid: gridPictureOf(in), Requests: figure.RequestsPictureOf(in),
 	}
 	for i := range p.Next {
-		p.Next[i].Text = layout.UpperFirst(p.Next[i].Text)
+		p.Next[i].Text = prose.UpperFirst(p.Next[i].Text)
 		p.Next[i].Command = layout.RecordedCommand(p.Next[i].Command)
 	}
 	p.Word = strings.ToUpper(p.Outcome.Word[:1]) + strings.ToLower(p.Outcome.Word[1:])
@@ -130,10 +132,11 @@ func PageOf(in figure.Input) Page {
 		p.InvariantsFirst = figure.InvariantOf(r.Findings[0], r) != nil
 	}
 	if len(r.Findings) == 0 && r.Verdict != harness.Valid && layout.Width(p.Headline) > longestReasonAsHeadline {
-		p.Story.Lede = layout.UpperFirst(cmp.Or(layout.Sentence(r.Inconclusive), p.Headline))
-		p.Headline = layout.UpperFirst(p.Outcome.Meaning)
+		p.Story.Lede = prose.UpperFirst(cmp.Or(layout.Sentence(r.Inconclusive), p.Headline))
+		p.Headline = prose.UpperFirst(p.Outcome.Meaning)
 	}
 	p.LongOutage = longOutageText(r)
+	p.Terms = termsOf(r)
 	p.Metrics = pageSection(in, metricsTitle)
 	p.Accounting = pageSection(in, checksTitle)
 	p.Setup = pageSection(in, setupTitle)
@@ -194,7 +197,7 @@ func settingOf(in figure.Input) string {
 
 func findingRowOf(f harness.Finding, faults []harness.FaultResult) findingRow {
 	row := findingRow{Name: layout.Clean(f.Name, 80), Summary: layout.Sentence(f.Summary), Guarantee: layout.Clean(string(f.Guarantee), 40),
-		Key: layout.Clean(f.Key, 60), Explanation: layout.Sentence(f.Explanation), During: layout.UpperFirst(duringText(f, faults)), Held: "no"}
+		Key: layout.Clean(f.Key, 60), Explanation: layout.Sentence(f.Explanation), During: prose.UpperFirst(duringText(f, faults)), Held: "no"}
 	switch {
 	case f.Required:
 		row.Held = "required"

@@ -8,6 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // isInvariantReason reports whether a check has made the verdict unknown. The reason then has the only advice that fits.
@@ -106,7 +107,7 @@ func invariantRows(r harness.Results) (rows []invariantRow) {
 			text += ", " + harness.HowLong(check.Waited) + " after the load"
 		default:
 		}
-		row.Sentence = layout.UpperFirst(layout.Sentence(text)) + "."
+		row.Sentence = prose.UpperFirst(layout.Sentence(text)) + "."
 		if check.FailedBeforeLoad {
 			row.Sentence += " It had failed before the load and before any fault."
 		}

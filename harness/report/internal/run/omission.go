@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // omissionRow describes an operation that a run left out.
@@ -19,10 +20,10 @@ func omissionRows(r harness.Results) []omissionRow {
 	for _, o := range r.LeftOut[:min(len(r.LeftOut), maxTextKinds)] {
 		var sentences []string
 		if r.Verdict != harness.Valid { // otherwise the headline says it
-			sentences = append(sentences, layout.UpperFirst(layout.Clean(o.Summary, 100))+".")
+			sentences = append(sentences, prose.UpperFirst(layout.Clean(o.Summary, 100))+".")
 		}
 		if o.Reason != "" {
-			sentences = append(sentences, layout.UpperFirst(layout.Clean(o.Reason, 200))+":")
+			sentences = append(sentences, prose.UpperFirst(layout.Clean(o.Reason, 200))+":")
 		}
 		if sentences == nil {
 			continue

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // story is what the page says about one wrong operation.
@@ -30,7 +31,7 @@ func storiesOf(in figure.Input) (first story, all []story) {
 	// The evidence for a failure to recover would make the heading several lines long.
 	if claim, evidence, isLong := strings.Cut(first.Title, ": "); isLong && figure.IsApplication(in.Results) && figure.IsOutageFinding(findings[0]) {
 		first.Title = claim
-		first.Lede = layout.UpperFirst(evidence)
+		first.Lede = prose.UpperFirst(evidence)
 	}
 	if figure.CycleOf(findings[0]) != nil { // which is drawn
 		first.Why = ""
@@ -60,7 +61,7 @@ func tell(f harness.Finding, r harness.Results, leaders []figure.Leadership) sto
 	s := story{ID: -1, Name: layout.Clean(f.Name, 80), Title: findingHeadline(f, r.Phrases)}
 	r.Findings = []harness.Finding{f}
 	if s.Lede = judgement(r); s.Lede != "" {
-		for _, before := range []string{layout.UpperFirst(layout.Sentence(f.Summary)), leaderText(f)} {
+		for _, before := range []string{prose.UpperFirst(layout.Sentence(f.Summary)), leaderText(f)} {
 			if before != "" && before != s.Title {
 				s.Lede = before + ". " + s.Lede
 			}

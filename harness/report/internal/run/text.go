@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // printer writes the reports of one run for the terminal.
@@ -100,7 +101,7 @@ func (p *printer) result(in figure.Input, runs string) {
 	together, which, _ := strings.Cut(runs, "\n")
 	p.verdict(r, layout.Clean(together, layout.MaxSentenceLength))
 	p.Paragraph("  ", 2, p.Style.Plain, layout.Clean(which, layout.MaxSentenceLength))
-	p.Paragraph("  ", 2, p.Style.Bold, layout.UpperFirst(Brief(r))+".")
+	p.Paragraph("  ", 2, p.Style.Bold, prose.UpperFirst(Brief(r))+".")
 }
 
 // trouble writes why the run itself failed: the last lines of the error.
@@ -173,7 +174,7 @@ func (p *printer) counterexample(in figure.Input) {
 		return
 	}
 	f := r.Findings[0]
-	if text := findingHeadline(f, r.Phrases); text != layout.UpperFirst(layout.Sentence(f.Summary)) {
+	if text := findingHeadline(f, r.Phrases); text != prose.UpperFirst(layout.Sentence(f.Summary)) {
 		if leader := leaderText(f); leader != "" {
 			text += ". " + leader
 		}
@@ -308,7 +309,7 @@ func (p *printer) notes(r harness.Results, notes []string) (remarks []step) {
 func (p *printer) remark(s step) {
 	text := s.Text
 	if !s.isSentence {
-		text = layout.UpperFirst(p.Reword(text, s.advice)) + "."
+		text = prose.UpperFirst(p.Reword(text, s.advice)) + "."
 	}
 	p.Paragraph("  ", 2, p.Style.Plain, text)
 	if s.Command != "" {

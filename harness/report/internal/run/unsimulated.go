@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -51,5 +52,5 @@ func noteSentence(r harness.Results, note string) string {
 	if slices.ContainsFunc(r.Unsimulated, func(e harness.Event) bool { return e.Text == note }) {
 		return strings.TrimSuffix(noteText(note), ".") + "."
 	}
-	return layout.UpperFirst(noteText(note)) + "."
+	return prose.UpperFirst(noteText(note)) + "."
 }

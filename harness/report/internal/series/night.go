@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/internal/series/runcount"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -164,7 +165,7 @@ func reasonText(reason string) string {
 		text := strings.ReplaceAll(section.Text.String(), "\\\n", "\n") // a command is on one line here
 		text = strings.TrimSuffix(layout.Sentence(text), ".")
 		if section.Label != "" {
-			text = layout.UpperFirst(string(section.Label)) + ": " + text
+			text = prose.UpperFirst(string(section.Label)) + ": " + text
 		}
 		sentences = append(sentences, text)
 	}
@@ -297,7 +298,7 @@ func nightAbout(n nights.Night) string {
 		text += " (" + counts.String() + ")"
 	}
 	if bugs != "" {
-		text += ". " + layout.UpperFirst(bugs)
+		text += ". " + prose.UpperFirst(bugs)
 	}
 	if len(n.Missing) > 0 {
 		text += ". Missing shards: " + strings.Join(n.Missing, ", ")

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // mostListed is how many items of a list a terminal shows.
@@ -188,7 +189,7 @@ func NightMarkdown(w io.Writer, n nights.Night) error {
 	m.Block(layout.EscapeMarkdown(strings.Join(append([]string{p.About + "."}, p.Details...), " ")))
 	for _, card := range p.News {
 		m.Heading(layout.EscapeMarkdown(card.Mark + " in " + card.Target))
-		m.Block(layout.EscapeMarkdown(layout.UpperFirst(card.What) + ". " + card.Since + "."))
+		m.Block(layout.EscapeMarkdown(prose.UpperFirst(card.What) + ". " + card.Since + "."))
 		if card.Clue != "" {
 			m.Block(layout.EscapeMarkdown(card.Clue))
 		}

@@ -11,12 +11,12 @@ import (
 	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/report/internal/figure"
-	"github.com/capsize-dev/capsize/harness/report/internal/layout"
 	"github.com/capsize-dev/capsize/harness/report/internal/run"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/series/faultset"
 	"github.com/capsize-dev/capsize/internal/series/runcount"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -326,10 +326,10 @@ func (r *Runs) String() string {
 		text += ". No verdict: " + r.reasons()
 	}
 	if places := r.places.Text(r.tally.Total()); places != "" {
-		text += ". " + layout.UpperFirst(places)
+		text += ". " + prose.UpperFirst(places)
 	}
 	if note := r.divergenceNote(); note != "" {
-		text += ". " + layout.UpperFirst(note)
+		text += ". " + prose.UpperFirst(note)
 	}
 	return text
 }

@@ -1,0 +1,38 @@
+// Package targetentry describes targets for the reference, alike for the datastores and for the stores that are compiled into capsize.
+package targetentry
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/reference"
+)
+
+// Of returns the row of a target.
+func Of(name string, about harness.About) reference.Entry {
+	return reference.Entry{Name: name, Facts: []reference.Fact{
+		{Label: "description", Text: about.Summary},
+		{Label: "promises", Text: Promises(about)},
+	}}
+}
+
+// Promises returns the promised guarantees and the excluded faults, with links to the pages on which the vendor states them.
+func Promises(about harness.About) string {
+	text := reference.Code(about.Promises...)
+	for i, page := range strings.Fields(about.Source) {
+		text += fmt.Sprintf(" [%d](%s)", i+1, page)
+	}
+	for _, e := range about.Exclusions {
+		text += fmt.Sprintf("; excludes [%s](%s)", e, e.Source)
+	}
+	return text
+}
+
+// OfParameter returns the row of a tuning parameter.
+func OfParameter(s harness.Setting) reference.Entry {
+	return reference.Entry{Name: s.Name, Facts: []reference.Fact{
+		{Label: "meaning", Text: s.Doc},
+		{Label: "values", Text: reference.Code(s.Values...)},
+	}}
+}
