@@ -106,11 +106,12 @@ func declarations() []declaration {
 	}, {
 		name: "unplug", traits: takesArgument,
 		doc: "simulate a power loss: kill nodes and discard their unsynced writes; frozen first lets requests arrive at a frozen node",
-		details: "The other nodes get no notice, which exposes a missing read deadline. With `frozen`, the node first hangs for " +
-			"2 s while its kernel acknowledges requests, so that only a timeout or TCP keepalive ends the senders' wait.\n\n" +
+		details: "The other nodes get no notice, which exposes a missing read deadline. With `frozen`, the node first hangs for 2 s " +
+			"while its kernel acknowledges requests, so that only a timeout or TCP keepalive ends the senders' wait.\n\n" +
 			"Real nodes get a FUSE disk in memory that models ext4 without a timer for write-back, so they need `/dev/fuse`, and often " +
-			"root. In containers, that disk cannot see `sync` and `syncfs`, so a server that relies on them appears to lose data. A " +
-			"simulated disk keeps only what Linux guarantees, so a new file needs an fsync of its directory.",
+			"root. It is slower than their usual disk. In containers, that disk cannot see `sync` and `syncfs`, so a server that relies " +
+			"on them appears to lose data. A simulated disk keeps only what Linux guarantees, so a new file needs an fsync of its " +
+			"directory.",
 		examples: []string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:one:frozen", "unplug:leader:@wal/wal.go:812"},
 		parse:    orSite(parseUnplug),
 	}, {
@@ -161,9 +162,9 @@ func declarations() []declaration {
 	}, {
 		name: "fill",
 		doc:  "fill the nodes' disks completely",
-		details: "The fault takes effect only if the disk refuses a write, so a server that preallocates its log may need a " +
-			"higher `--rate` or a longer fault. A node that still acknowledges writes is restarted at the heal, because it may have " +
-			"them only in memory. That happens once for each node, so inject the fault more than once.",
+		details: "Each disk has 128 MB in such a run. The fault takes effect only if the disk refuses a write, so a server that " +
+			"preallocates its log may need a higher `--rate` or a longer fault. A node that still acknowledges writes is restarted at " +
+			"the heal, because it may have them only in memory. That happens once for each node, so inject the fault more than once.",
 		examples: []string{"fill", "fill:leader", "fill:all", "fill:n1+n2"},
 		parse:    onTargets(Fill),
 	}, {

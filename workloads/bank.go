@@ -30,9 +30,10 @@ type BankClient interface {
 // read ([[account balance] ...]).
 func Bank() harness.Workload {
 	return harness.Workload{
-		Name:    "bank",
-		Doc:     "transfer money between eight accounts and check that the total balance never changes",
-		Details: "Every read must have all accounts, the same total and no negative balance. It cannot check `read-committed`.",
+		Name: "bank",
+		Doc:  "transfer money between eight accounts and check that the total balance never changes",
+		Details: "Every read must have all accounts, the same total and no negative balance. It cannot show a violation of " +
+			"`read-committed`.",
 		New:     newBank,
 		Invoke:  invoker(invokeBank),
 		Accepts: accepts[BankClient]("bank"),

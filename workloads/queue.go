@@ -46,6 +46,7 @@ func queueWorkload(name, doc string, checker harness.Checker) harness.Workload {
 	return harness.Workload{
 		Name:         name,
 		Doc:          doc,
+		Details:      "Duplicates do not break `durable`, so require that guarantee to test at-least-once delivery.",
 		Datatype:     "queue",
 		New:          newQueue,
 		Invoke:       invoker(invokeQueue),

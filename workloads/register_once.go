@@ -18,6 +18,7 @@ func RegisterOnce() harness.Workload {
 	w := Register()
 	w.Name = "register-once"
 	w.Doc = "write each register once, then read and compare-and-set it, which exposes every lost write"
+	w.Details = ""
 	w.New, w.Accepts = newRegisterOnce, accepts[RegisterClient](w.Name)
 	w.WritesOnce = true
 	w.MaxOpsPerKey = 0

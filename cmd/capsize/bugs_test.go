@@ -88,7 +88,7 @@ const maxSeeds = 6
 var quickBugs = []string{"raft/local-reads", "raft/early-ack", "raft/double-apply"}
 
 // TestPlantedBugs checks that capsize finds each planted bug with the settings that it recommends, and in the nightly tier
-// some also with other workloads. With -seeds it prints the table of docs/evidence/performance.md instead, which also has runs
+// some also with other workloads. With -seeds it prints the figures for docs/evidence/performance.md instead, which also has runs
 // of the clean target with the same flags.
 func TestPlantedBugs(t *testing.T) {
 	if len(catches()) < 8 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/reference"
 )
 
 var (
@@ -30,37 +31,38 @@ func TestLinksLeadSomewhere(t *testing.T) {
 		if entry.IsDir() && (entry.Name() == "testdata" || entry.Name() == "runs") {
 			return fs.SkipDir
 		}
-		pattern, from := link, filepath.Dir(path)
 		switch filepath.Ext(path) {
 		case ".md":
+			followLinks(t, path, link, filepath.Dir(path))
 		case ".go", ".yml", ".yaml":
-			pattern, from = mention, root
-		default:
-			return nil
-		}
-		for _, found := range pattern.FindAllStringSubmatch(fenced.ReplaceAllString(capsizetest.ReadFile(t, path), ""), -1) {
-			to, anchor, _ := strings.Cut(strings.Join(found[1:], ""), "#")
-			page := path
-			if to != "" {
-				page = filepath.Join(from, to)
-			}
-			if _, err := os.Stat(page); err != nil || (anchor != "" && !hasHeading(capsizetest.ReadFile(t, page), anchor)) {
-				t.Errorf("%s: %s#%s is not there", path, to, anchor)
-			}
+			followLinks(t, path, mention, root)
 		}
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	followLinks(t, root+"/cmd/cli/testdata/released/addresses.txt", mention, root)
 }
 
-var punctuation = regexp.MustCompile(`[^\w\s-]`)
+// followLinks checks the matches of a pattern in a file, which are relative to a directory.
+func followLinks(t *testing.T, file string, pattern *regexp.Regexp, from string) {
+	for _, found := range pattern.FindAllStringSubmatch(fenced.ReplaceAllString(capsizetest.ReadFile(t, file), ""), -1) {
+		to, anchor, _ := strings.Cut(strings.Join(found[1:], ""), "#")
+		page := file
+		if to != "" {
+			page = filepath.Join(from, to)
+		}
+		if _, err := os.Stat(page); err != nil || (anchor != "" && !hasHeading(capsizetest.ReadFile(t, page), anchor)) {
+			t.Errorf("%s: %s#%s is not there", file, to, anchor)
+		}
+	}
+}
 
 // hasHeading reports whether a page has a heading with this anchor on GitHub.
 func hasHeading(page, anchor string) bool {
 	for _, h := range heading.FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
-		if strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-") == anchor {
+		if reference.Anchor(h[1]) == anchor {
 			return true
 		}
 	}

@@ -1,5 +1,5 @@
-# Published bugs, each with a plan that was tuned to find it. docs/nights.md#published-bugs explains the keys, and how to generate
-# docs/evidence/scoreboard.md from this plan.
+# Published bugs, each with a plan that was tuned to find it. A run shows a bug if it has a finding whose name is in "anomalies", and any
+# violation of the target in "fixed" is a failure. This command writes scoreboard.md, of which docs/evidence/scoreboard.md is a summary:
 #
 #     capsize nightly results/plans/published.yaml
 #

@@ -4,8 +4,8 @@ import "github.com/capsize-dev/capsize/targets/internal/product"
 
 var notesForUsers = product.Manual{
 	Name: "MongoDB",
-	About: "The targets run a replica set of three members, and each key is one document. Transactions use the read " +
-		"concern `snapshot`, which permits write skew.",
+	About: "The targets run a replica set of three members, and each key is one document. In `/causal`, `/linearizable` and " +
+		"`/driver`, transactions use the read concern `snapshot`, which permits write skew.",
 	OwnCluster: "The clients send no concerns, so the run tests the cluster's defaults. With the default read concern, a " +
 		"partition usually causes dirty reads and exit code 6. A sharded cluster is tested through every `mongos`. A standalone " +
 		"server, version 4.4, and a replica set whose arbiter makes `w:1` the default promise nothing. The project must initiate " +

@@ -16,5 +16,5 @@ var notesForUsers = product.Manual{
 		"writes. Patroni's API is on port 8008.",
 	Options: "An option is a parameter, or a key of Patroni's dynamic configuration. capsize builds Patroni's image " +
 		"itself, only for version 17. To use Debian's packages instead of an image, add `/usr/lib/postgresql/*/bin` to your `PATH`.",
-	Faults: "`wipe` is refused, and `stop` sends SIGINT.",
+	Faults: "`wipe` is refused, and `stop` sends SIGINT to a server without Patroni.",
 }

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 func refusalOf(t *testing.T, text string) string {
@@ -84,19 +83,6 @@ networks: {default: {driver: bridge, ipam: {driver: default}}}
 	}
 	if l.Container("a").SharesNetwork(l.Container("b")) {
 		t.Error("the engine's bridge is the project's default network")
-	}
-}
-
-func TestTheManualListsEveryHarmlessKey(t *testing.T) {
-	testtier.Checkout(t, "../../..")
-	manual, err := os.ReadFile("../../../docs/compose-reference.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(manual), "### Ignored keys")
-	section, _, _ = strings.Cut(section, "\n#")
-	for _, key := range harmlessKeys {
-		expectAll(t, section, key[strings.LastIndex(key, ".")+1:]+"`")
 	}
 }
 

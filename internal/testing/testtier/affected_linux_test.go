@@ -45,7 +45,7 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 	for _, c := range []struct{ name, change, base, want string }{
 		{"nothing", "", "release", alwaysSelected},
 		{"the changelog", "edit CHANGELOG.md", "release", alwaysSelected},
-		{"evidence", "edit docs/evidence/nats.md docs/datastores/nats.md", "release", alwaysSelected},
+		{"evidence", "edit docs/evidence/nats.md docs/reference/datastores/nats.md", "release", alwaysSelected},
 		{"an untracked file", "edit targets/nats/testdata/new", "release", basicDatastores + "targets/nats"},
 		{"a commit", "edit targets/nats/p.go; git commit -am change", "release", basicDatastores + "targets/nats"},
 
@@ -53,7 +53,7 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"a guarantee", "edit harness/consistency/p.go", "release", verdictSuites},
 		{"a record", "edit harness/record/p.go", "release", verdictSuites},
 		{"the judge", "edit harness/internal/judge/p.go", "release", verdictSuites},
-		{"a rule", "edit harness/internal/judge/rules/p.go docs/verdict-reference.md CHANGELOG.md .ci/same-changes", "release", verdictSuites},
+		{"a rule", "edit harness/internal/judge/rules/p.go docs/reference/rules.md CHANGELOG.md .ci/same-changes", "release", verdictSuites},
 		{"a rule and a script", "edit harness/internal/judge/rules/p.go cmd/cli/testdata/script/a.txtar", "release", verdictSuites + "scripts"},
 
 		{"a report", "edit harness/report/internal/run/p.go", "release", alwaysSelected + reportPackages + allGroups},

@@ -102,7 +102,7 @@ func TestEverySettingIsHonouredNotedOrDocumented(t *testing.T) {
 			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop
 			SharedMemory Options HasInit Published Sites Exemptions `
 		noted = "Sysctls AddedCapabilities Memory CPUs Processes Ulimits Platform Servers IPCSysctls MemoryAndSwap IsCPUQuota CPUSet CPUShares HasTerminal "
-		// See "Differences from Compose" in docs/compose-reference.md.
+		// See "Differences from Compose" in docs/projects.md.
 		documented = "User Groups DroppedCapabilities NoNewPrivileges"
 	)
 	for _, settings := range []any{project.Container{}, project.Limits{}, project.Resolver{}} {

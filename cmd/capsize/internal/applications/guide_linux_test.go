@@ -19,7 +19,7 @@ const (
 type guideStep struct {
 	exit         int
 	pattern      string // must match both the page and the real output; a space matches any white space
-	inContainers bool   // that takes minutes, so the system tier simulates it
+	inContainers bool   // the nightly tier leaves out the simulation, as a reader without Linux does
 }
 
 var guideSteps = []guideStep{
@@ -59,19 +59,19 @@ func TestTheGuideLeadsFromNoPlanToAFixedBug(t *testing.T) {
 	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
 	shown := strings.Split("\n"+strings.Join(blocks(t, guide, "console"), ""), "\n$ ")[1:]
-	if len(shown) != len(guideSteps) {
-		t.Fatalf("the guide has %d commands, but this test knows %d", len(shown), len(guideSteps))
+	if len(shown) != 1+len(guideSteps) {
+		t.Fatalf("the guide has %d commands, but this test knows %d", len(shown), 1+len(guideSteps))
 	}
 
-	p := newProject(t, example)
+	p := newProject(t, t.TempDir()).follow(shown[0], "")
 	t.Parallel()
 	for i, step := range guideSteps {
-		line, output, _ := strings.Cut(shown[i], "\n")
+		line, output, _ := strings.Cut(shown[1+i], "\n")
 		if !step.matches(output) {
 			t.Errorf("the guide should show %#q after %s", step.pattern, line)
 		}
-		if step.inContainers && !testtier.IsNightly() {
-			line += " --runtime virtual"
+		if step.inContainers && testtier.IsNightly() {
+			line = strings.Replace(line, " --runtime simulation", "", 1)
 		}
 		if !step.matches(p.run(line, step.exit)) {
 			t.Errorf("%s should print %#q", line, step.pattern)

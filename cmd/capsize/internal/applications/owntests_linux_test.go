@@ -294,17 +294,17 @@ func TestTheGuideToOwnTestsShowsRealRuns(t *testing.T) {
 		{exit: exitcode.Violation, pattern: `✗ VIOLATION example: the assertion "a write stays" failed on client .* kill:one \(redis killed\)`},
 	}
 	shown := strings.Split("\n"+strings.Join(blocks(t, testsGuide, "console"), ""), "\n$ ")[1:]
-	if len(shown) != len(steps) {
-		t.Fatalf("the guide has %d commands, but this test knows %d", len(shown), len(steps))
+	if len(shown) != 1+len(steps) {
+		t.Fatalf("the guide has %d commands, but this test knows %d", len(shown), 1+len(steps))
 	}
 	if driver := capsizetest.ReadFile(t, testsExample+"/tests/parallel_driver_write"); blocks(t, testsGuide, "sh")[0] != driver {
 		t.Error("the guide does not quote the example's driver")
 	}
 
-	p := newProject(t, testsExample)
+	p := newProject(t, t.TempDir()).follow(shown[0], "")
 	t.Parallel()
 	for i, step := range steps {
-		line, output, _ := strings.Cut(strings.ReplaceAll(shown[i], "\\\n", ""), "\n")
+		line, output, _ := strings.Cut(strings.ReplaceAll(shown[1+i], "\\\n", ""), "\n")
 		if !step.matches(output) || !step.matches(p.run(line, step.exit)) {
 			t.Errorf("both the guide and %s should show %#q", line, step.pattern)
 		}

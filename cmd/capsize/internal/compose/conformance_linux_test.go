@@ -80,7 +80,7 @@ var intended = []difference{
 
 func TestTheManualHasTheIntendedDifferences(t *testing.T) {
 	testtier.Checkout(t, root)
-	manual := capsizetest.ReadFile(t, root+"/docs/compose-reference.md")
+	manual := capsizetest.ReadFile(t, root+"/docs/projects.md")
 	for _, d := range intended {
 		if !strings.Contains(manual, "\n| "+d.topic+" |") {
 			t.Errorf("the manual has no row for %q", d.topic)

@@ -15,7 +15,7 @@ const root = "../../../.."
 func TestTheGuideLeadsFromALostWriteToAFixedFile(t *testing.T) {
 	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
-	w := newWorkspace(t, root+"/targets/program/examples/compose", "redis")
+	w := newWorkspace(t, "", "redis")
 	t.Parallel()
 
 	// Each pattern must match both the page and the real output.
@@ -23,6 +23,7 @@ func TestTheGuideLeadsFromALostWriteToAFixedFile(t *testing.T) {
 		exit    int
 		pattern string
 	}{
+		{exitcode.Valid, ""},
 		{exitcode.Valid, "trusted compose.yaml"},
 		{exitcode.Violation, `members redis \(redis-primary, redis-replica\) .* data /data .* acknowledged writes were lost .* lost power`},
 		{exitcode.Valid, "✓ VALID sessions:"},
@@ -44,6 +45,9 @@ func TestTheGuideLeadsFromALostWriteToAFixedFile(t *testing.T) {
 			t.Fatalf("the guide should show %#q after %s", step.pattern, line)
 		}
 		w.expect(line, step.exit, step.pattern)
+		if _, dir, isChanged := strings.Cut(line, " && cd "); isChanged {
+			w.dir += "/" + dir
+		}
 	}
 	w.expect("grep -r example-password results", 1) // grep's exit code if nothing matches
 }

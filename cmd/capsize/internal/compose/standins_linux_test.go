@@ -75,7 +75,7 @@ musl setuid: %[2]d
 `
 
 func TestTheIdiomsOfEntrypointsWorkInEveryRuntime(t *testing.T) {
-	const onlyUser = 1000 // outside containers, as docs/images.md says
+	const onlyUser = 1000 // outside containers, as docs/projects.md says
 	for runtime, want := range map[string]string{
 		harness.ContainerRuntime: fmt.Sprintf(idiomsLog, 0, 999),
 		harness.NativeRuntime:    fmt.Sprintf(idiomsLog, onlyUser, onlyUser),

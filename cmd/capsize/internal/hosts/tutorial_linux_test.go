@@ -1,7 +1,6 @@
 package hosts
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -9,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
-	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/native/nativetest"
@@ -34,15 +32,6 @@ func readSteps(t *testing.T) []step {
 	return steps
 }
 
-// newClone returns a directory that stands in for a clone: it has the example, and its packages can import capsize.
-func newClone(t *testing.T) string {
-	dir := moduletest.New(t, root)
-	if err := os.CopyFS(filepath.Join(dir, example), os.DirFS(filepath.Join(root, example))); err != nil {
-		t.Fatal(err)
-	}
-	return dir
-}
-
 func TestTutorial(t *testing.T) {
 	testtier.Checkout(t, root)
 	testtier.Manual.Add(t)
@@ -50,11 +39,11 @@ func TestTutorial(t *testing.T) {
 	followTutorial(t, "")
 }
 
-// TestTutorialThroughDocker makes the two changes that the tutorial describes for a machine without Linux.
+// TestTutorialThroughDocker makes the change that the tutorial describes for a machine without Linux.
 func TestTutorialThroughDocker(t *testing.T) {
 	testtier.Checkout(t, root)
 	containerstest.Need(testtier.Nightly(t))
-	followTutorial(t, `export CAPSIZE_IN_DOCKER=1; go() { capsize -- go "$@"; }; `)
+	followTutorial(t, `export CAPSIZE_IN_DOCKER=1; `)
 }
 
 // followTutorial runs each command after a script that prepares the shell.
@@ -67,21 +56,17 @@ func followTutorial(t *testing.T, prelude string) {
 		exit    int
 		pattern string
 	}{
-		{"cp", 0, ""},
-		{"cd", 0, ""},
-		{"cat", 0, regexp.QuoteMeta(capsizetest.ReadFile(t, filepath.Join(root, example, "capsize.yaml")))},
+		{"capsize init", 0, ""},
+		{"cat", 0, regexp.QuoteMeta(strings.TrimSpace(capsizetest.ReadFile(t, filepath.Join(root, example, "capsize.yaml"))))},
 		{"capsize trust", 0, ""},
 		{"capsize run", 1, `VIOLATION  relay: .* stale`},
-		{"capsize explain", 1, `stale read on key`},
-		{"capsize shrink", 0, `the violation recurred in .*: stale read`},
 		{"capsize run", 1, `repeating its seed gave the same history`},
 		{"capsize why", 0, `partition:n1: needed`},
 		{"capsize shrink", 0, `✓ 1 fault, `},
-		{"capsize export", 0, `wrote stale_test.go`},
-		{"go test", 1, `(?s)FAIL: TestStaleRead.*VIOLATION`},
+		{"capsize export", 0, `wrote stale.zip`},
 		{"sed", 0, ""},
-		{"go test", 0, `PASS`},
 		{"capsize repro", 0, `✓ 0 of 20 futures`},
+		{"capsize repro", 0, `✓ the violation recurred in 0 of 20 runs`},
 		{"capsize run", 0, `✓ VALID`},
 	}
 	steps := readSteps(t)
@@ -89,9 +74,8 @@ func followTutorial(t *testing.T, prelude string) {
 		t.Fatalf("the tutorial has %d commands, but this test knows %d", len(steps), len(expected))
 	}
 
-	clone := newClone(t)
+	dir := t.TempDir()
 	env := capsizetest.ShellEnviron(t)
-	state := prelude // and the earlier commands that have changed the shell itself
 	for i, s := range steps {
 		want := expected[i]
 		pattern := regexp.MustCompile(want.pattern)
@@ -99,15 +83,15 @@ func followTutorial(t *testing.T, prelude string) {
 			t.Fatalf("step %d should run %s and show %#q, but is:\n$ %s\n%s", i+1, want.command, pattern, s.command, s.shown)
 		}
 
-		shell := exec.CommandContext(t.Context(), "bash", "-ec", state+s.command)
-		shell.Dir = clone
+		shell := exec.CommandContext(t.Context(), "bash", "-ec", prelude+s.command)
+		shell.Dir = dir
 		shell.Env = env
 		output, err := shell.CombinedOutput()
 		if shell.ProcessState.ExitCode() != want.exit || !pattern.Match(output) {
 			t.Fatalf("$ %s\n%s\ngot %v, want exit code %d and %#q", s.command, output, err, want.exit, pattern)
 		}
-		if want.command == "cd" {
-			state += s.command + "\n"
+		if _, name, isChanged := strings.Cut(s.command, " && cd "); isChanged {
+			dir = filepath.Join(dir, name)
 		}
 	}
 }

@@ -26,7 +26,6 @@ func TestExamplesOfServers(t *testing.T) {
 		exit                int
 		says                string
 	}{
-		{"sh", "programs.md", "./kv", 1, "checked against the default guarantee (linearizable)"},
 		{"etcd", "programs.md", "--speaks etcd", 0, "3 nodes, native"},
 		{"redis-server", "programs.md", "--speaks redis", 0, "3 nodes, native"},
 		{"postgres", "programs.md", "speaks: postgres", 0, "list-append"},
@@ -45,9 +44,8 @@ func TestExamplesOfServers(t *testing.T) {
 }
 
 func TestContract(t *testing.T) {
-	testtier.Manual.Add(t)
 	t.Parallel()
-	p, line := newProject(t, "/usr/bin/python3"), example(t, "clients.md", "capsize contract")
+	p, line := newProject(t, "/usr/bin/python3"), `capsize contract --client '/usr/bin/python3 {here}/client.py' -- ./kv`
 	p.typed(line, 0, "✓ A request to a paused server")
 	p.typed("capsize contract --speaks http -- ./kv", 0)
 	p.typed("capsize contract --speaks http -w set -- ./kv", 1, "✗ An add operation succeeds", "POST /sets/capsize 8")

@@ -95,8 +95,7 @@ func anomalyEntry(term checkers.Term) reference.Entry {
 	model, lines := exampleOf(term.Name)
 	return reference.Entry{
 		Name: term.Name, OtherNames: slices.Compact(names),
-		Text:  append(reference.Paragraphs(definition), reference.Verbatim(lines)),
-		Facts: []reference.Fact{{Label: "model of the example", Text: reference.Code(model)}},
+		Text: append(reference.Paragraphs(definition+" This example uses the model `"+model+"`:"), reference.Verbatim(lines)),
 	}
 }
 

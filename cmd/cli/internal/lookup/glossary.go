@@ -23,7 +23,8 @@ func glossary() []reference.Entry {
 		term("baseline", "How an application behaved before the first fault. It has recovered when it is like that again."),
 		term("call site", "A line of a simulated server that locks a mutex, uses a channel, reads the clock or does I/O, such as "+
 			"`wal/wal.go:812`. Under the supervisor, it is a return address. `pause`, `kill`, `unplug`, `stall` and `interrupt` can act "+
-			"there, as in `unplug:leader:@wal.go:812`. With `@any`, the seed chooses a site. If no site is reached within 2 s, the "+
+			"there, as in `unplug:leader:@wal.go:812`. With `@any`, the seed chooses a site. If no site is reached within 2 s, or "+
+			"500 ms for `@any`, the"+
 			"fault is injected anyway."),
 		term("control", "The same run without its faults. It shows whether a fault was the cause of a difference."),
 		term("counterexample", "The few operations that prove a finding."),

@@ -115,7 +115,8 @@ func storesPage(targets []harness.Target) reference.Page {
 	}
 	return reference.Page{
 		File: "raft-and-lww.md", Title: "The stores raft and lww", Summary: "the stores that are compiled into capsize, and their planted bugs",
-		Intro: "These stores are part of capsize, so they run on any machine. The variants with planted bugs test capsize itself.",
+		Intro: "These stores are part of capsize, so they run on any machine. The variants with planted bugs test capsize itself. " +
+			"The parameters `disks` and `links` work only in simulation, and so does the fault `clock` for `raft`.",
 		Sections: []reference.Section{
 			{Title: "Targets", Kind: "target", IsTable: true, Entries: sound},
 			{Title: "Tuning", Kind: "tuning parameter", IsTable: true, Entries: parameters},
