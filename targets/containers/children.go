@@ -11,7 +11,8 @@ import (
 )
 
 // watchChildren reports the crashes below the main process of a container that has just started, until its output ends. The engine
-// knows nothing about them, so they can be seen only if it shares this machine's kernel.
+// knows nothing about them, so they can be seen only if it shares this machine's kernel. That rules out Docker Desktop, and a capsize that
+// runs in a container itself.
 func (d *docker) watchChildren(ctx context.Context, id string, started *attachment) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

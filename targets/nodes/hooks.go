@@ -13,7 +13,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/logs/nodelog"
 )
 
-// runHooks runs the hooks of one key of a Compose file, until one fails.
+// runHooks runs the hooks of one key of a Compose file, until one fails. Their output goes to KEY.log in the node's directory. Outside
+// containers, a hook's working directory needs /bin/sh. A native hook has its own pid namespace, so it cannot signal the server, and its
+// background processes end with it.
 func (n *Node) runHooks(ctx context.Context, key string, hooks []project.Hook) error {
 	for _, hook := range hooks {
 		output, code, err := n.runHook(ctx, hook)

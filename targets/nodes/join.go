@@ -212,7 +212,9 @@ func (w *network) isBlocked(l harness.Link) bool {
 	return w.state.cuts[l] > 0 || w.state.refusals[l] > 0
 }
 
-// IsFounder reports whether the node starts a new cluster whenever its disk is empty, and has other nodes that join it.
+// IsFounder reports whether the node starts a new cluster whenever its disk is empty, and has other nodes that join it. The fault wipe
+// therefore erases its disk only together with theirs. If a server keeps its membership in memory, killing the founder starts a second
+// cluster too, so its plan must aim kills at the other nodes.
 func (n *Node) IsFounder() bool {
 	c := n.cluster
 	return c.spec.Admit != nil && n == c.nodes[0] && len(c.nodes) > 1

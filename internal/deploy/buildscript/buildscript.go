@@ -19,6 +19,9 @@ const outputDelay = time.Second
 
 // Run runs a shell script in the current directory, with the environment of this process. The script stops at the first command that
 // fails. An empty script does nothing.
+//
+// Its output is neither stored nor redacted. A command with several plans runs all their scripts before the first test, so the scripts must
+// write different files.
 func Run(ctx context.Context, script string, output io.Writer) error {
 	if script == "" {
 		return nil

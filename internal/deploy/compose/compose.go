@@ -1,5 +1,8 @@
 // Package compose loads a Compose project with compose-go, replaces or refuses what a test must not grant, and converts the rest
 // to a [project.Project]. It starts nothing, and reads no file outside the project's repository.
+//
+// Each file is limited by packages inputfile and yamlfile, and the whole project by the constants in budget.go and include.go. These limits
+// do not bound the time to load a project, which grows exponentially if dozens of services each depend on all earlier ones.
 package compose
 
 import (

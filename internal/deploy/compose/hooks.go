@@ -83,7 +83,8 @@ func addPreStartJobs(parsed *types.Project) error {
 	return nil
 }
 
-// preStartJob completes a hook, to which compose-go has already passed on the keys of its service.
+// preStartJob completes a hook, to which compose-go has already passed on the keys of its service. Docker Compose 5.5 passes on only the
+// image, the variables and the networks, so a hook that needs the service's user must set "user" itself to behave the same in both.
 func preStartJob(s types.ServiceConfig, index int) types.ServiceConfig {
 	hook := s.PreStart[index]
 	job := types.ServiceConfig{Name: preStartName(s, index), ContainerSpec: hook.ContainerSpec}

@@ -43,7 +43,18 @@ var honouredKeys = strings.Fields(`
 	/networks.ipam.config.ip_range /volumes.name /volumes.driver
 	/configs.name /configs.file /configs.content /configs.environment /secrets.name /secrets.file /secrets.content /secrets.environment`)
 
-// harmlessKeys are ignored, and the run lists them. docs/compose-reference.md says why each is harmless.
+// harmlessKeys are ignored, and the run lists them. None of them changes how the system behaves in a test:
+//   - labels at any level, label_file, annotations, logging, attach, develop, build.provenance and build.sbom are for other tools. capsize
+//     reads labels only for a service's exemptions from faults and for the host names that a proxy routes to it, and never reads a
+//     label_file.
+//   - ports, gw_priority, attachable, and a mount's consistency, selinux and propagation concern the host, from which the project is
+//     isolated. So does a dns server outside the project. The ports still help to find where clients connect.
+//   - pull_policy, pull_refresh_after, and a build's pull, no_cache, no_cache_filter, cache_from and cache_to say when to refresh an image.
+//     capsize pulls an image only if it is missing or is for another platform, and records which image it has tested.
+//   - mem_reservation, mem_swappiness, oom_score_adj and deploy.resources.reservations matter only when memory is short.
+//   - mode, placement, endpoint_mode, update_config, rollback_config, restart_policy.delay and restart_policy.window in deploy have no
+//     effect in "docker compose up". Neither do jobs without a schedule.
+//   - cpu_count, cpu_percent, credential_spec and isolation apply only to Windows containers.
 var harmlessKeys = strings.Fields(`
 	labels label_file annotations logging attach develop build.labels build.provenance build.sbom volumes.volume.labels
 	/networks.labels /volumes.labels /configs.labels /secrets.labels

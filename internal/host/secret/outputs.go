@@ -14,6 +14,9 @@ import (
 
 // RedactFiles rewrites the regular files below a directory, which need not exist. A file that cannot be rewritten is
 // removed, because it may still have a secret.
+//
+// Some logs, such as those of datastores and of simulated nodes, are redacted only in this way, after they have been written. They may
+// therefore keep their secrets if capsize is killed.
 func (r *Redactor) RedactFiles(dir string) error {
 	if r.IsEmpty() {
 		return nil

@@ -2,7 +2,7 @@
 // with {env:NAME}. It also redacts the secrets that the process has learned from a server.
 //
 // A value is recognized verbatim, in base64, and escaped once or twice for JSON, URLs, HTML, SQL, a shell or a string literal.
-// Truncated values and the individual lines of a multi-line value are also recognized.
+// Truncated values and the individual lines of a multi-line value are also recognized. Hashes of a value are not recognized.
 package secret
 
 import (

@@ -24,6 +24,8 @@ const (
 var tokens = tokenIndex{limit: generationSize}
 
 // LearnToken is [Learn] for one of very many values. It ignores a short value, and the value is not recognized in base64.
+//
+// A token that no client has received cannot be redacted, as when a server logs the token of a login that times out.
 func LearnToken(value, placeholder string) { tokens.add(value, placeholder) }
 
 // tokenIndex forgets its older generation whenever the current one is full.

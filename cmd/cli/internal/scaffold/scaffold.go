@@ -1,5 +1,10 @@
 // Package scaffold implements capsize init. It writes the plan and the nightly workflow of the project in the current directory, from a
 // server's command or from a Compose file.
+//
+// It starts a server in the native runtime to find its port, its protocol and its requests, and then tries the plan without faults. It
+// never guesses how nodes find each other, because a wrong guess would start unrelated servers, whose different data would look like a bug.
+// In an existing plan, it adds the missing keys and those of the flags, and keeps all other keys and comments. It does not edit a plan with
+// roles, an image, a built-in target or the lists of a nightly plan.
 package scaffold
 
 import (

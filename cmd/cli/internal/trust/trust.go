@@ -1,7 +1,8 @@
 // Package trust remembers which commands the user has allowed plans to run, as direnv does for its scripts.
 //
 // Trust belongs to the current directory, because a command such as "make" means something else in another. It is stored in the user's
-// configuration directory, where a project cannot put it. Only hashes of the commands are stored.
+// configuration directory, under capsize/trusted, where a project cannot put it. Only hashes of the commands are stored, so a change to a
+// file that a command uses, such as a Makefile, does not end the trust.
 package trust
 
 import (

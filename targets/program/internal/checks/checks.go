@@ -1,4 +1,10 @@
 // Package checks runs the checks of a plan in the services of its Compose project.
+//
+// A query is one statement. If a service has several nodes, the query runs on those that are primaries at that time.
+//
+// A command runs in "/bin/sh -e" in each replica. In an image without a shell, it can only be a program with its arguments. A syntax error,
+// a fatal signal and the exit codes 126 and 127 mean that it could not run, and any other code but 0 means that the rule is broken. Linux
+// limits one argument to about 14,000 acknowledged values, and a whole command to about 200,000.
 package checks
 
 import (

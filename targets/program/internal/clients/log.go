@@ -36,6 +36,8 @@ func (c *client) DeleteRecord(ctx context.Context, key string, value int64) (int
 	return c.askOffset(ctx, call{logType, "delete", key, value})
 }
 
+// Subscribe returns the offset at which the subscription starts. That is the requested one, unless a user's client names a later offset, as
+// it may after a compaction.
 func (c *client) Subscribe(ctx context.Context, key string, from int64) (int64, error) {
 	if c.holdsSubscription() {
 		c.subscribed = key

@@ -47,6 +47,9 @@ func (cl *Clients) requests() (all []harness.Request) {
 }
 
 // ping returns nil if the node's server responds, and changes nothing. A connection alone shows little, because Docker accepts them all.
+//
+// It sends the first GET or HEAD that begins a named call and needs no value, and accepts a status below 500. Without such a request, it
+// sends GET /, and accepts any status except 502 to 504.
 func (r *requester) ping(ctx context.Context) error {
 	if r.plan.Speaks != string(template.HTTP) {
 		return Listens(ctx, r.node)

@@ -135,7 +135,8 @@ func (o *operation) perform(ctx context.Context, call template.Call) ([]byte, er
 	return result, err
 }
 
-// sendAll sends the requests of a call, and returns the outcome of the last.
+// sendAll sends the requests of a call, and returns the outcome of the last. A failure is definite as long as no request that can have an
+// effect has been sent. In an application, a failure after such a request has succeeded is indeterminate, even if it is a 429.
 func (o *operation) sendAll(ctx context.Context, call template.Call) ([]byte, error) {
 	// In a datastore's call, the last request has the effect, as a commit does. An application may act on each request.
 	mayActEarly := o.IsApplication || call.Waits() || call.IDSource != nil

@@ -109,7 +109,8 @@ const (
 	setupRejectionTimeout = 10 * time.Second
 )
 
-// setUpNode repeats a request of "formed" until it succeeds, and keeps the response.
+// setUpNode repeats a request of "formed" until it succeeds, and keeps the response. If an application keeps rejecting the request for
+// setupRejectionTimeout, the plan is refused, unless the request waits for a condition: it begins with "until", or is a GET with "->".
 func (cl *Clients) setUpNode(starting context.Context, n *nodes.Node, step setupStep) error {
 	request := step.request
 	isWaiting := request.Polls || request.IsSafe() && request.HasPick()

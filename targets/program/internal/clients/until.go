@@ -18,7 +18,8 @@ const (
 
 func nextPollInterval(last time.Duration) time.Duration { return min(last*3/2, maxPollInterval) }
 
-// poll repeats a request until it succeeds, matches failed_if, or the operation times out.
+// poll repeats a request until it succeeds, matches failed_if, or the operation times out. failed_if does not end the wait after a 5xx. At
+// the timeout, the work counts as pending only if no poll hung, broke, was denied access or got a 5xx.
 func (o *operation) poll(ctx context.Context, t *template.Template) (template.Response, error) {
 	var (
 		unfinished error // of the latest poll that the application has served

@@ -103,7 +103,9 @@ func (in *inspection) chooseFront(ctx context.Context) *ranking {
 	return r
 }
 
-// criteria are in the order of their weight. Each applies to the candidates that the earlier ones have left.
+// criteria are in the order of their weight. Each applies to the candidates that the earlier ones have left. They prefer the candidate that
+// knows most of the plan's calls, that is not an unpublished service behind a published one, whose requests reach a dependency, that is
+// configured with a dependency, that the project builds, that is in front of the others, and that has a published port.
 func (r *ranking) criteria() []func(*front) bool {
 	return []func(*front) bool{
 		r.noneIs(func(other, f *front) bool { return other.routes > f.routes }),

@@ -1,6 +1,19 @@
 // Package inspect finds out how to test a Compose project. It starts the project once, sees where each service listens and whom it
 // connects to, and asks the servers what they are. From that it chooses the members and where clients connect. If the choice is not
 // clear, it returns an error that says what to add to the plan.
+//
+// The choice has these steps:
+//   - The services that speak the protocol of one datastore form a group, and so do other services with the same [project.Stem].
+//   - A service whose name or image suggests a tool is left alone, unless the project builds it.
+//   - Clients connect to the entry point of a web application (fronts.go), or else to the group that no other group uses. The proxy of a
+//     datastore is left alone, because it would hide which member responded.
+//   - The members of a datastore include its monitors and the services that it connects to. The members of an application are all services
+//     that keep running.
+//   - If an HTTP server has no calls in the plan, the inspection looks for requests that succeed (requests.go).
+//
+// There is no test if several groups could be the system under test, if a service that is not a tool has failed, if a worker exits at its
+// start, if a service beside a datastore runs without listening, if a replica follows a name that no service has, if a datastore rejects
+// the login, or if capsize has no client for the protocol.
 package inspect
 
 import (

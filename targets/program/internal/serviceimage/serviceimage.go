@@ -1,4 +1,7 @@
 // Package serviceimage finds, pulls or builds the images of a Compose project, for any runtime.
+//
+// Each command builds a context again, under a tag of capsize's own. A Dockerfile therefore gets the result of another service's build only
+// through an additional context such as "service:base". That needs buildx, and an engine that is newer than Docker 20.10.
 package serviceimage
 
 import (

@@ -54,7 +54,8 @@ func (t *Template) MessagesNeeded() int {
 	return max(t.pick.steps[0].index+1, 0)
 }
 
-// GRPCResponse converts what a server has sent to JSON. The messages of a stream become an array.
+// GRPCResponse converts what a server has sent to JSON. The messages of a stream become an array. Fields have the names of the .proto file,
+// and scalars appear even with their default value. A path therefore needs "?" only after a message or an optional field that may be unset.
 func GRPCResponse(method protoreflect.MethodDescriptor, types grpccall.Types, result grpccall.Result) (Response, error) {
 	if result.Status != nil {
 		text := strings.TrimSpace(result.Status.Message())

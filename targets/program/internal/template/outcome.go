@@ -57,6 +57,10 @@ const (
 
 // Outcome interprets the response to a request that was filled in with the values. It returns the result as JSON, or nil if there
 // is none. Its errors are those of a harness.Client.
+//
+// The first of these that applies decides: empty_if for a read, mismatch_if for an operation with a condition, failed_if, the meaning of a
+// redirect, an error in the response, and finally the result. A result that does not fit its kind is malformed. The caller must have tested
+// elsewhere_if. Of the other rules, only failed_if applies to a named call.
 func (t *Template) Outcome(kind Result, rules Rules, r Response, values Values, quote Quote) ([]byte, error) {
 	isRead := kind == Number || kind == List || kind == Records
 	isConditional := kind == Condition || kind == Token

@@ -1,10 +1,20 @@
 // Package template turns the one-line request templates of a plan into HTTP requests, gRPC messages and Redis commands, and
-// interprets the responses. It sends nothing itself. The manual describes the syntax in docs/calls.md.
+// interprets the responses. It sends nothing itself. docs/calls.md introduces the syntax.
 //
 // A [Template] is one request. [Calls] holds the templates of a server's operations, and knows which workloads they can serve.
 //
 // A response counts as a success, a missing value or a definite failure only if it clearly says so, or if one of the user's [Rules]
 // does. Every other response is indeterminate, so that an incomplete plan does not cause a violation.
+//
+// These details of the syntax apply beyond those in the reference of the key "calls":
+//   - Braces are literal unless they form a placeholder, so {{key}} is the key as a Redis hash tag.
+//   - GET and HEAD have no body, so their query may contain spaces.
+//   - In a JSON body, a placeholder outside quotes becomes a number if its value is an integer, and otherwise a string.
+//   - A Content-Type among the headers overrides the one that the body implies. -H may stand before or after the body, and overrides the
+//     plan's header of the same name.
+//   - White space separates the arguments of a Redis command. Within double quotes, \", \\, \n, \r and \t are escapes.
+//   - The path "." is the whole response. A path also descends into a Redis array, and into a string that contains JSON.
+//   - A regular expression picks its first group, or true if it has none. It may contain placeholders.
 package template
 
 import (
