@@ -53,6 +53,18 @@
 //
 // The verdict depends only on those files, so `capsize check` can recheck a run later. Package harness/internal/judge describes its stages.
 //
+// # Deadlines after the load
+//
+// Counted from the end of the load, the faults must be healed after 15 s, the cluster must have recovered after 28 s, the last final
+// read begins after 35 s, and the cluster is stopped after 45 s. The last three deadlines grow by twice [About].Failover. The recovery also
+// gets twice the cluster's start time, and 5 more minutes in simulation. A step that ends late postpones the steps after it, and the
+// deadlines begin again after a restart that a fault needs.
+//
+// An [Application] has longer deadlines. It must recover from each fault under load, within 60 s or more if it was slow to start, plus
+// twice About.Failover. With 60 s, a lasting outage keeps its full load for 130 s. The load is then reduced to one request at a time,
+// and the run waits for about six minutes in all, to tell a timer from a lasting failure. The final reads wait two minutes for missing
+// writes, and three more while writes are still arriving.
+//
 // # What callers may rely on
 //
 //   - An error means that the harness failed. A [Verdict] describes the system under test.

@@ -37,6 +37,9 @@ func ReadResults(folder store.Folder) (Results, error) {
 
 // Results is the content of results.json: the verdict on a run, and everything that the reports show except the history
 // itself. Times are in milliseconds since the start of the load. A pointer is nil if there is no such time.
+//
+// In results.json, the verdict is valid, allowed, invalid, unknown or error. The verdict allowed means that no finding breaks a promise
+// or a requirement. Checks has the verdict of each checker, and Coverage has each condition of a valid verdict, met or not.
 type Results struct {
 	Schema   string   `json:"schema"`
 	Run      string   `json:"run"` // the run's folder name, or the file that was checked
@@ -146,7 +149,7 @@ func (res *Results) Save(folder store.Folder) error {
 	return folder.Point(res.Verdict == Invalid)
 }
 
-// These are the names of some [CoverageRule]s. docs/verdict-reference.md describes all of them.
+// These are the names of some [CoverageRule]s. docs/reference/rules.md describes the rules that check them.
 const (
 	// ClientsOnAllMembers is not met if some members of the cluster had no clients, by a mistake in the plan.
 	ClientsOnAllMembers = rules.ClientsOnAllMembers

@@ -22,6 +22,10 @@ import (
 // of each role. Once that limit is reached, they choose among the nodes that are damaged already.
 //
 // The stop is graceful because many servers then take a snapshot. After a crash they would replay their log over the damage.
+//
+// A run can be valid merely because the damaged byte was unused. If a healthy node may have forwarded reads to the damaged one, and the
+// final reads without that node are correct, earlier wrong reads count only against DetectsDamage, even if an unrelated bug caused them.
+// Repeat the run without damage to find out.
 func Flip(targets Targets, pattern string) harness.Fault {
 	return damage{targets, harness.Damage{Pattern: pattern}}
 }

@@ -44,6 +44,17 @@ const sideFaultLimit = 2 * pacing.Observation
 // NewStandard returns the standard faults for the target, the runtime and the number of nodes of a test.
 //
 // The faults that find a violation most often come first. The seed does not change their order.
+//
+// A cluster gets these faults in each round:
+//
+//  1. A power loss of all nodes. If only an operator could restart them all, each node loses power in turn instead.
+//  2. A partition, a power loss, a kill and a pause of the leader. Without a leader, the nodes take turns.
+//  3. A partition of the node that was affected least, and more partitions of the leader if its failover is quick.
+//  4. A partition, a pause and a kill in each other role.
+//  5. A rolling restart of each role, and then new addresses.
+//
+// A single node gets a power loss, a pause and a kill. A kill replaces each power loss if the runtime has none. An application has a round
+// of its own, whose faults outlast the timeouts of common libraries.
 func NewStandard(test harness.Test) Standard {
 	about := harness.AboutOf(test.Target)
 	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}

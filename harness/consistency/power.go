@@ -14,6 +14,8 @@ import (
 
 // Power says which share of violations a checker would have noticed in a history, by their kind. It is empty if every
 // key has a finding, or if the checker does not know what can go wrong.
+//
+// In results.json, the key power has Noticed: for each kind, the fraction of up to 100 planted violations that the checker found.
 type Power struct {
 	Noticed  map[string]float64 `json:"power,omitempty"`
 	InFaults map[string]float64 `json:"power_in_faults,omitempty"` // of those that happened while a fault was on

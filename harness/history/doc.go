@@ -10,7 +10,7 @@
 //   - faults.jsonl contains one line for every change in a fault's state. Each line is a [Strike], written by a
 //     [FaultRecorder].
 //
-// The following two lines record one operation. The fields are described in docs/files.md.
+// The following two lines record one operation. [Op] describes the fields.
 //
 //	{"i":412,"t":18234512,"p":3,"type":"invoke","f":"cas","k":"x","v":[3,5],"node":"n2"}
 //	{"i":415,"t":19001187,"p":3,"type":"ok","f":"cas","k":"x","v":[3,5],"node":"n2","rev":77}

@@ -45,6 +45,11 @@ func (t *Type) UnmarshalText(text []byte) error {
 //
 // Value is in normal form: nil, bool, int64, float64, string, []int64 (a list of integers only, the empty list
 // included) or []any whose elements are in normal form. [Normalize] brings other Go values into it.
+//
+// In history.jsonl, the keys of the fields from Index to Revision are i, t, p, type, f, k, v, node, err and rev. The times t and due are
+// in nanoseconds since the start of the load. ConditionFailed is unmet, RateLimited is rate-limited, Pending is work-pending, Rejected is
+// request-rejected, MatchedAtOnce is matched-at-once, and Form is response-form. Any other key is its field's name in lower case.
+// Empty fields after F are omitted.
 type Op struct {
 	Index           int           // position in the history, from 0; the order of Index is the order of events
 	Time            time.Duration // since the start of the run, on the recorder's monotonic clock

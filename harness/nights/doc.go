@@ -6,4 +6,14 @@
 //
 // Each outcome of a run has an [Identity], which does not depend on the sentences of a report. A known failure therefore stays known when
 // a later release rewords its message. Only a crash without a message is identified by how the process ended, such as "exit code 1".
+//
+// # When a failure is fixed
+//
+// A night reports a [Fix] once, if the failure did not occur, and one of these conditions holds:
+//
+//   - So many runs have lacked it that chance is an unlikely explanation.
+//   - All of its repeated seeds have passed in simulation, and the server has changed.
+//
+// An unrelated commit can change the timing of a simulation, so that the seeds of a rare bug pass. The bug is then reported as fixed, and
+// later as returned. Accepting it in the plan avoids those failed nights.
 package nights

@@ -31,6 +31,14 @@ const (
 )
 
 // keysOfBug are the keys of an entry besides those of a plan for one run.
+//
+//   - bug is a unique name, link is the address of its report, and symptom describes it in a few words.
+//   - fixed is a target without the bug. The same plan runs there, and any violation is then a failure.
+//   - anomalies names the findings that show the bug. The bug is found if one run of the plan's target has such a finding.
+//   - runs is the number of runs on each of the two targets.
+//   - not_found says why the bug could not be found. Such an entry is listed in scoreboard.md, but has no runs.
+//
+// An entry needs bug, target, and either anomalies or not_found.
 var keysOfBug = []string{"bug", "link", "symptom", "fixed", "anomalies", "runs", "not_found"}
 
 func (c Parts) readBugs(file planFile, list *yaml.Node) ([]bugEntry, error) {

@@ -25,8 +25,17 @@ type Request struct {
 	Writes bool   `json:"writes,omitempty"` // it may change data
 }
 
-// FailureSpread says how the failure of each service of an [Application] affected each request. docs/spread.md describes its JSON form.
-// The types of its fields are not part of the API.
+// FailureSpread says how the failure of each service of an [Application] affected each request. The types of its fields are not part
+// of the API, but its JSON form is. Its times are in nanoseconds since the start of the load.
+//
+//   - requests has the name of each column, and its sent, served and median_ns in the time without faults.
+//   - untested names the services whose faults no request noticed.
+//   - rows has the services that failed, the kinds of their faults, the IDs of those faults, and one of cells for each request. If only
+//     some replicas failed, hit and replicas count them.
+//   - A cell has its period from_ns to to_ns, the counts sent, served and rate_limited, median_ns, the most frequent error, and the flags
+//     noticed and required. Its outcome is served, slow, deferred, pending, failed, hung, rate-limited, masked or too-few.
+//   - The recovery of a cell, if it was measured, has the time of the heal in heal_ns, and the duration after_ns. Its state is recovered,
+//     stuck, or interrupted if the next fault or the end of the load came first.
 type FailureSpread impact.Grid
 
 // RecoveryUnderLoad says how the recovery of an [Application] was tested. Times are relative to [RunInfo].Origin.

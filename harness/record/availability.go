@@ -42,6 +42,9 @@ type Latency struct {
 
 // Recovery is how long it took from the heal of a fault until the clients had, for a second, hardly less answers than
 // before the first fault.
+//
+// That second is the first in which every node is in use, and the fraction of time with responses is within 5 percentage points of its
+// earlier level. The resolution is 100 ms.
 type Recovery struct {
 	RecoveryMS *float64 `json:"recovery_ms"` // nil if it was not measured, or not over
 	// UnrecoveredMS is how long it took at least, if the next fault or the end of the load came before it was over.
@@ -56,6 +59,10 @@ type Sides struct {
 }
 
 // FaultResult is one fault that was injected, skipped, or could not be injected: see State.
+//
+// NoAnswer is the fraction of the clients' time without a response within 300 ms, in which a blocked client counts for all of its wait.
+// WrongAnswer is the fraction with incorrect responses, which include the acknowledgement of a write that was later lost. The fields
+// that follow each of them have the same fraction for reads alone, and for all other operations.
 type FaultResult struct {
 	ID             int         `json:"id"`
 	Lane           int         `json:"lane"`

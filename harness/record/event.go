@@ -42,6 +42,9 @@ type Event struct {
 }
 
 // EventKind says what has happened.
+//
+// The time of a NodeLogged event is when capsize searched the log, and not when the failure occurred. If a target does not report its
+// elections, capsize polls for the leader, and records NodeLeads without a term for each node that the previous poll did not name.
 type EventKind string
 
 // The kinds of events.

@@ -136,7 +136,7 @@ type NodeUpgrade struct {
 	AtMS *float64 `json:"at_ms"` // nil if the node was never upgraded
 }
 
-// RuleID names a rule of the verdict, such as "enough-operations". docs/verdict-reference.md lists them.
+// RuleID names a rule of the verdict, such as "enough-operations". docs/reference/rules.md lists them.
 type RuleID string
 
 // RuleResult is something that a rule of the verdict has found, hidden, excused or missed in a run.

@@ -36,6 +36,16 @@ type JournalReplay struct {
 const RunSchema = "capsize.run/1"
 
 // RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.
+//
+// The fields from Workload to Tuning have the values of the harness.Test, after its defaults were applied. Argv is the command line that
+// started the run, and Repro is a command that repeats it.
+//
+// Versions has the versions of capsize, its libraries and the server, and also these keys:
+//
+//   - "image NAME" has the image with its digest, or with its ID if it did not come from a registry.
+//   - "binary", in a simulated run, has the build ID of the executable that performed the run.
+//   - "server sha256", "server go", "server source", "server commit" and "server note" have the fields of an [Executable].
+//     "server simulator" is "patched runtime" or "supervisor". In a cluster with roles, the role follows, as in "server go db".
 type RunInfo struct {
 	Schema    string    `json:"schema"` // RunSchema
 	ID        string    `json:"id"`     // the folder's name

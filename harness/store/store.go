@@ -12,6 +12,10 @@
 //	    nodes/n1/...    the nodes' logs
 //	    why.json        what the violation needs, if capsize why has found that out
 //	    messages.jsonl  the messages between the nodes, if capsize why has recorded them
+//	    depends.json    the processor, kernel and files on which the replay of a supervised simulation depends
+//	    output.log      the output of a simulation's own process
+//
+// The verdict depends only on run.json, history.jsonl, faults.jsonl and events.jsonl. The history may be compressed as history.jsonl.zst.
 //
 // There is no separate index of runs, so run directories can be moved, copied and deleted freely.
 package store

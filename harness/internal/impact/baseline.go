@@ -83,6 +83,7 @@ const (
 type baseline struct {
 	Request
 	// slow is an unusual latency for most requests of a period, and patience for a single one.
+	// A period is [Slow] if its median latency exceeds slow.
 	slow, patience time.Duration
 	late           int // successes that exceeded the patience
 }

@@ -5,6 +5,12 @@
 // the second one sees what it wrote in order to serve requests, but not its pid file or its configuration. If it wrote any such file
 // outside its disk, a restart after the run shows whether it needs that file: see [Suspects].
 //
+// The method has these limits:
+//
+//   - It cannot tell whether a file was read if the server replaces the file during that restart, or if the file system does not record
+//     reads, as with noatime. Such a file counts as state only if the server does not write to its disk.
+//   - A log counts as state if another process of the node reads it, such as tail -f.
+//
 // This package is compiled into cmd/capsize-node, so it imports only small packages of capsize.
 package survey
 

@@ -14,6 +14,10 @@
 // FUSE forwards neither the range of msync(2), which therefore syncs the whole file, nor sync(2) and syncfs(2): see [WithSync]. Changes to
 // owners, modes and timestamps are never undone. Only the extended attributes in the namespace "user." are supported.
 //
+// The disk has no torn writes, and sync_file_range(2) makes nothing durable. Without a sync, it commits only to reuse the space of removed
+// files, or when its undo data exceeds a quarter of its size or half of the process's limit on open files. It is slower than an ordinary
+// directory, so only runs with a fault that needs it use it, and their latencies are not comparable with those of other runs.
+//
 // The disk can also hang and report errors: see [Mode] and [Failures].
 //
 // A native node mounts this file system itself. For a container node and in a Compose project, a separate process mounts it and shares
