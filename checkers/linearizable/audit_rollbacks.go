@@ -13,6 +13,8 @@ import (
 // A read may return the value of an indeterminate write that the system later rolls back, as on a deposed primary. The operations that
 // then find the register without that value look like stale reads, lost updates and spurious failures, but the wrong operation is the
 // read. This file only decides which operation is blamed: the history is illegal either way.
+//
+// A replica that lags looks the same as a rollback if the write is overwritten before any client reads it again.
 
 // rollback is the evidence that an indeterminate write was undone.
 type rollback struct {

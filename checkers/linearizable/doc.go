@@ -21,4 +21,16 @@
 // Keys are checked independently and in parallel, because linearizability is a local property: a history is linearizable
 // if and only if the subhistory of each key is. If the check exceeds its time or memory limit, the remaining keys are
 // reported as unknown. The verdict is also unknown if no operation observed any state, as in a history without reads.
+//
+// # Weaker guarantees
+//
+// For sequential and causal consistency, a process is a session, so a client that loses its session must continue as a new process.
+// Read-your-writes and monotonic reads are checked for each key in real time, so a sequentially consistent history can break them. A
+// failed write that takes effect breaks the guarantee of definite errors, but not sequential consistency.
+//
+// Causal consistency means causal convergence: the writes have one order that is consistent with causality, and each read returns the
+// latest write that causally precedes it. Repeated values and deletes can leave it undecided.
+//
+// In a queue, a duplicate does not break durability, so that guarantee tests at-least-once delivery. Each indeterminate dequeue excuses
+// one missing element, because it may have removed that element.
 package linearizable

@@ -20,6 +20,19 @@
 // A write is lost if no final subscription delivered it, although one of them went past it. A final reader first appends a marker.
 // Delivering the marker counts as going past every earlier write, which distinguishes a lost tail from a stalled subscription.
 // Kafka histories have no markers. There, a write is also lost if no poll returned it, although one returned a later record.
+//
+// A subscription that stalls is not a violation, so a node that stops delivering goes unnoticed while another node delivers. A record
+// that arrives late breaks only [harness.InOrder], but counts as skipped if its subscription ends first.
+//
+// Like Jepsen, the checker assumes that a Kafka consumer reads only committed records, and that a group without a committed offset starts
+// at the beginning. Jepsen's anomalies have these names here:
+//
+//   - inconsistent-offsets is an offset conflict, and G1a is an aborted read.
+//   - precommitted-read, and a G1c cycle that consists only of reads, are a precommitted read.
+//   - nonmonotonic-send is "offset went back", which is also checked between processes.
+//   - poll-skip is a skipped record, and nonmonotonic-poll is "subscription went back".
+//   - lost-write is a lost write, unless a poll without a result may have consumed the record.
+//   - unseen is not an anomaly, but leaves [harness.Durable] undecided.
 package logs
 
 import (

@@ -101,6 +101,7 @@ func allSettings() []setting {
 	}
 }
 
+// snapshotFlags cannot set the number of kept entries in version 3.5.2, which always keeps 5,000.
 func snapshotFlags(entries string) map[string]string {
 	return map[string]string{"snapshot-count": entries, "snapshot-catchup-entries": entries}
 }

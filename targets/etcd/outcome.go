@@ -27,6 +27,9 @@ type refusal struct {
 // refusals returns all such errors. ErrNoSpace does not belong to them: etcd also returns it for the request that was
 // applied and used up the space. Neither do ErrLeaderChanged, ErrStopped, ErrUnhealthy, ErrCorrupt and all timeouts,
 // which can occur after the request has entered the log.
+//
+// A request for a compacted revision counts as failed, although before version 3.7, other members may still apply it. See
+// https://github.com/etcd-io/etcd/issues/18667.
 func refusals() []refusal {
 	return []refusal{
 		{rpctypes.ErrTooManyRequests, "checked before the proposal: too many entries are committed but not applied"},

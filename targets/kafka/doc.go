@@ -7,5 +7,7 @@
 // franz-go's producer and consumer retry, reset offsets and recover from truncation, which would hide what the brokers did. The clients
 // therefore send single requests, except in the settings that test the producer, and in transactions.
 //
+// The leader that faults select is that of the first topic, and need not be the active controller.
+//
 // [Protocol] uses the same clients for brokers that capsize has not configured.
 package kafka

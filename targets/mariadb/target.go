@@ -85,6 +85,7 @@ var install = `mariadb-install-db --no-defaults --datadir=/data/new --skip-test-
 
 // installMember returns a script that gives a node the files of a member of an empty cluster whose nodes have all stopped together. Galera
 // restores such a cluster without the state transfers that would be most of the cost of a simulated run.
+// Unlike real nodes, simulated nodes therefore do not test a state transfer while they form the cluster.
 func installMember(m nodes.Member) string {
 	uuid := func(name string) string {
 		return fmt.Sprintf("%08[1]x-0000-1000-8000-%012[1]x", 1+slices.Index(m.Names, name))

@@ -23,6 +23,7 @@ const (
 )
 
 // clusterLayout runs the product in cluster mode.
+// Slots are never migrated, so the runs do not test resharding.
 func (p product) clusterLayout() datastore.Layout {
 	l := p.layout(setting{suffix: "/cluster", summary: "Cluster; 3 shards with replicas", workload: "register-once"}, p.clusterPage)
 	l.About.Overrides = slices.Concat(clusterOverrides, serverOverrides)

@@ -140,6 +140,7 @@ func (m *Machine) Disk() *Disk { return m.disk }
 func (m *Machine) Log() *os.File { return m.node.output }
 
 // ReportLeader reports to the harness that this node has become the leader of a term.
+// If two nodes report the same term, the run breaks [harness.OneLeader]. Faults can select the leader through [Cluster.Leader].
 func (m *Machine) ReportLeader(term uint64) {
 	c := m.node.cluster
 	defer c.lock()()

@@ -58,6 +58,7 @@ func (c *Client) prepareLease(ctx context.Context, timeout time.Duration) error 
 }
 
 // checkSessionTimeout returns an error if the server would silently change the timeout. Its locks would then seem split or stuck.
+// A lease of 3 s needs a timeout of 4,500 ms, which the default limits allow only with a tickTime from 225 to 2250.
 func checkSessionTimeout(timeout time.Duration, options harness.Options) error {
 	bound := func(name string, defaultTicks time.Duration) time.Duration {
 		if set := presets.Duration(name, options, time.Millisecond); set > 0 {

@@ -15,4 +15,12 @@
 //
 // Samples stop as soon as they have decided a question, regardless of the order in which concurrent replays finish. The same run and options
 // therefore give the same explanation, unless a check or the whole analysis runs out of time.
+//
+// # Limits of an explanation
+//
+//   - The samples are small, and the significance level of 5% is not corrected for the number of experiments.
+//   - Faults that began after the violation are omitted from every experiment, although they may cause another violation of its kind.
+//   - If either of two messages is enough to cause the violation, neither is needed. The same applies if the sender retries a message.
+//   - The decisive moment is when a random choice was made. The effect of that choice may come later.
+//   - The requests of clients and the operations of disks are never tested.
 package investigate

@@ -26,7 +26,8 @@ type use struct {
 	leases    bool     // its guarantees depend on clocks, and on state that a server may keep only in memory
 }
 
-// uses are described in docs/compare.md, with the reasons for their availability needs.
+// uses are the values of --for. Their outage limits are capsize's own choice: 15 s is a common duration of a lease, a person is waiting
+// for a session, the producers of a queue can buffer, and payments are retried.
 var uses = []use{
 	{
 		Name: "locks", workload: "lease", require: "exclusive,fencing,expires", maxOutage: 15 * time.Second, rate: 100, leases: true,

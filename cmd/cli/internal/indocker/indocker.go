@@ -2,6 +2,14 @@
 //
 // [Run] is the host's side. The container has the project at its own path, so every path that the command prints or stores also holds on the
 // host. Its first process is capsize, in which [Enter] prepares the container as root, and then runs the command as the host's user.
+//
+// Nodes need namespaces and mounts, so the container has no seccomp, AppArmor or SELinux profile, and its /proc is not masked. It also
+// gets /dev/fuse for the disk faults, and Docker's socket for the containers of datastores and Compose projects. A command in it can
+// therefore control the engine's machine, which is why capsize never uses the container unless the user asks for it.
+//
+// The container can write to the project, to the directories of [Request].Paths, to the local modules that go.mod substitutes, to the
+// trust store and to Go's module cache. Other files of the host are missing, even if a plan names them. The home directory is a volume,
+// so installed tools and build caches outlive the container.
 package indocker
 
 import (

@@ -137,6 +137,7 @@ func (c *Compared) questionConsistency(served reach) (dataOutcome, string) {
 		return dataStaleOrWrong, earlierTestText(c.KnownViolations[g])
 	}
 
+	// No consistent store can do this for one key, so the sides must have used different data, as with separate shards.
 	acceptedWrites := c.serves(run.HitSide, availability.Writes) || c.serves(run.OtherSide, availability.Writes)
 	if acceptedWrites && (served == reachReadsOnBoth || served == reachWritesOnBoth) {
 		return dataUndecided, "Served both sides without an anomaly, so its runs cannot have tested the same data on both."
