@@ -12,14 +12,17 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/reference"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/workloads"
 )
 
-// Reference returns the datastore's page.
-func (d Datastore) Reference() reference.Page {
+// Reference returns the datastore's page, which says which of some workloads it serves.
+func (d Datastore) Reference(workloads []harness.Workload) reference.Page {
 	manual := d.Protocol().Family.Manual
 	table := func(title, kind string, rowsOf func(harness.Target) []reference.Entry) reference.Section {
 		return reference.Section{Title: title, Kind: kind, IsTable: true, Entries: d.distinctRows(rowsOf)}
+	}
+	imageRows := func(target harness.Target) []reference.Entry {
+		about := harness.AboutOf(target)
+		return []reference.Entry{{Name: about.Image, Facts: []reference.Fact{{Label: "workloads", Text: servedBy(about.Client, workloads)}}}}
 	}
 	var targets []reference.Entry
 	for _, target := range d.Targets() {
@@ -30,7 +33,7 @@ func (d Datastore) Reference() reference.Page {
 		Summary: "the targets `" + d.Targets()[0].Name() + "` and so on, and your own cluster",
 		Intro:   "[Built-in datastores](../../datastores.md) explains targets, versions and options.",
 		Sections: []reference.Section{
-			{Kind: "datastore", Entries: []reference.Entry{d.entry()}},
+			{Kind: "datastore", Entries: []reference.Entry{d.entry(workloads)}},
 			{Title: "Targets", Kind: "target", IsTable: true, Entries: targets},
 			table("Images and workloads", "image", imageRows),
 			table("Changed settings", "setting", overrideRows),
@@ -41,7 +44,7 @@ func (d Datastore) Reference() reference.Page {
 	}
 }
 
-func (d Datastore) entry() reference.Entry {
+func (d Datastore) entry(workloads []harness.Workload) reference.Entry {
 	protocol := d.Protocol()
 	manual, about := protocol.Family.Manual, protocol.Family.About
 	return reference.Entry{
@@ -50,7 +53,7 @@ func (d Datastore) entry() reference.Entry {
 			{Label: "protocol", Text: fmt.Sprintf("`speaks: %s`, on port %d", protocol.Name, protocol.Port)},
 			{Label: "your own cluster", Text: manual.OwnCluster},
 			{Label: "its promises", Text: targetentry.Promises(about)},
-			{Label: "its workloads", Text: fmt.Sprintf("%s; by default `%s`", servedBy(protocol.Client), about.Recommended.Workload)},
+			{Label: "its workloads", Text: fmt.Sprintf("%s; by default `%s`", servedBy(protocol.Client, workloads), about.Recommended.Workload)},
 			{Label: "its login", Text: manual.Login},
 			{Label: "as a role", Text: manual.AsRole},
 			{Label: "versions and options", Text: manual.Options},
@@ -59,19 +62,14 @@ func (d Datastore) entry() reference.Entry {
 	}
 }
 
-func servedBy(client harness.Client) string {
+func servedBy(client harness.Client, workloads []harness.Workload) string {
 	var served []string
-	for _, w := range workloads.All() {
-		if w.Accepts(client) == nil {
+	for _, w := range workloads {
+		if w.Accepts == nil || w.Accepts(client) == nil {
 			served = append(served, w.Name)
 		}
 	}
 	return reference.Code(served...)
-}
-
-func imageRows(target harness.Target) []reference.Entry {
-	about := harness.AboutOf(target)
-	return []reference.Entry{{Name: about.Image, Facts: []reference.Fact{{Label: "workloads", Text: servedBy(about.Client)}}}}
 }
 
 func overrideRows(target harness.Target) (rows []reference.Entry) {

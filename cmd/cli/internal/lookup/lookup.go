@@ -16,7 +16,7 @@ import (
 // Pages returns the whole reference. Its order is that in which the entries of one name are printed.
 func Pages(parts plans.Parts, models []checkers.Model, commands reference.Page) []reference.Page {
 	rules, findings := report.Reference()
-	datastores, systemCalls := program.Reference()
+	datastores, systemCalls := program.Reference(parts.Workloads)
 	pages := []reference.Page{
 		commands, keysPage(), faultsPage(parts.Faults), workloadsPage(parts), modelsPage(models), guaranteesPage(parts),
 		anomaliesPage(findings), rules, glossaryPage(), storesPage(parts.Targets),

@@ -17,8 +17,7 @@ const maxTerms = 5
 // term is a link to an entry of the reference.
 type term struct{ Name, Address string }
 
-// termsOf returns the entries that explain a verdict: those of the first finding and its guarantee, and those of the conditions that the
-// run has missed.
+// termsOf returns the entries that explain a verdict other than valid: those of the first finding, its guarantee and the deciding rules.
 func termsOf(r harness.Results) (terms []term) {
 	add := func(label, name string, page reference.File) {
 		if t := (term{label + layout.Clean(name, 40), page.Address(layout.Clean(name, 40))}); !slices.Contains(terms, t) && len(terms) < maxTerms {
