@@ -8,7 +8,7 @@ import (
 var pages = []Page{{File: "keys.md", Title: "Keys", Intro: "All keys.", Sections: []Section{
 	{Kind: "key", Entries: []Entry{{
 		Name: "time_limit", OtherNames: []string{"length"}, Text: append(Paragraphs("Matches *.wal and `*.log`."), Verbatim("a: *")),
-		Facts: []Fact{{"guide", "[Faults](../faults.md#timing)"}, {"unstated", ""}},
+		Facts: []Fact{{"guide", "[Faults](../faults.md#swarms)"}, {"unstated", ""}},
 	}}},
 	{Title: "System calls", Kind: "call", IsTable: true, Entries: []Entry{
 		{Name: "read", OtherNames: []string{"readv"}, Facts: []Fact{{"note", ""}}},
@@ -34,7 +34,7 @@ func TestFindIgnoresTheSpellingOfSeparators(t *testing.T) {
 func TestMarkdownEscapesOnlyProse(t *testing.T) {
 	got := pages[0].Markdown()
 	for _, want := range []string{
-		"## time_limit\n\nMatches \\*.wal and `*.log`.\n\n```text\na: *\n```\n\n- **Guide:** [Faults](../faults.md#timing)\n\n## System calls",
+		"## time_limit\n\nMatches \\*.wal and `*.log`.\n\n```text\na: *\n```\n\n- **Guide:** [Faults](../faults.md#swarms)\n\n## System calls",
 		"| call | note |\n| --- | --- |\n| `read`, `readv` |  |\n| `write` | `a\\|b` |\n",
 	} {
 		if !strings.Contains(got, want) {
@@ -44,8 +44,8 @@ func TestMarkdownEscapesOnlyProse(t *testing.T) {
 }
 
 func TestPlainTextHasWholeAddresses(t *testing.T) {
-	got := Find(pages, "length")[0].Plain("See `x` in [Faults](../faults.md#timing).")
-	if want := "See x in Faults (" + Repository + "docs/faults.md#timing)."; got != want {
+	got := Find(pages, "length")[0].Plain("See `x` in [Faults](../faults.md#swarms).")
+	if want := "See x in Faults (" + Repository + "docs/faults.md#swarms)."; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

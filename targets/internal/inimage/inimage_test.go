@@ -100,7 +100,7 @@ func TestEverySettingIsHonouredNotedOrDocumented(t *testing.T) {
 	const (
 		honoured = `Node Service Image Build Entrypoint Command Env WorkingDir KeepsStdinOpen Hostname Domain Networks ExtraHosts Resolver
 			Search Ports Mounts VolumesFrom Tmpfs ReadOnlyRoot Limits DependsOn Health Restart StopSignal StopTimeout PreStart PostStart PreStop
-			SharedMemory Options HasInit Published Sites Exemptions `
+			SharedMemory Options HasInit Published Sites Exemptions UnknownExemptions `
 		noted = "Sysctls AddedCapabilities Memory CPUs Processes Ulimits Platform Servers IPCSysctls MemoryAndSwap IsCPUQuota CPUSet CPUShares HasTerminal "
 		// See "Differences from Compose" in docs/projects.md.
 		documented = "User Groups DroppedCapabilities NoNewPrivileges"

@@ -81,18 +81,24 @@ func TestTheGuideLeadsFromNoPlanToAFixedBug(t *testing.T) {
 
 func TestThePagesQuoteTheExample(t *testing.T) {
 	testtier.Checkout(t, root)
-	for _, quote := range []struct{ page, language, source string }{
-		{guide, "yaml", example + "/plan.yaml"},
-		{guide, "python", example + "/app/worker.py"},
-		{guide, "diff", example + "/fix.patch"},
-		{root + "/README.md", "yaml", example + "/plan.yaml"},
-		{root + "/README.md", "text", guide},
+	for _, quote := range []struct {
+		page, language string
+		sources        []string
+	}{
+		{guide, "yaml", []string{example + "/plan.yaml"}},
+		{guide, "python", []string{example + "/app/worker.py"}},
+		{guide, "diff", []string{example + "/fix.patch"}},
+		{root + "/README.md", "yaml", []string{example + "/plan.yaml"}},
+		{root + "/README.md", "text", []string{guide, testsGuide}},
 	} {
-		source := flatten(capsizetest.ReadFile(t, quote.source))
+		source := ""
+		for _, file := range quote.sources {
+			source += flatten(capsizetest.ReadFile(t, file))
+		}
 		for _, block := range blocks(t, quote.page, quote.language) {
 			for excerpt := range strings.SplitSeq(block, "...\n") {
 				if !strings.Contains(source, flatten(excerpt)) {
-					t.Errorf("%s quotes text that is not in %s:\n%s", quote.page, quote.source, excerpt)
+					t.Errorf("%s quotes text that is not in %s:\n%s", quote.page, quote.sources, excerpt)
 				}
 			}
 		}

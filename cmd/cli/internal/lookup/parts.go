@@ -86,8 +86,9 @@ func guaranteesPage(parts plans.Parts) reference.Page {
 	})
 	return reference.Page{
 		File: reference.Guarantees, Title: "Guarantees", Summary: "what `--require` and `promises` accept",
-		Intro: "A target [promises](../verdicts.md#promises-and-requirements) some of these guarantees, and you can require others. Each entry " +
-			"names the workloads that can check it. [Anomalies](anomalies.md) shows what a violation looks like.",
+		Intro: "A target [promises](../verdicts.md#promises-and-requirements) some of these guarantees, and you can require others. " +
+			"Each entry names the workloads that can check it. [Anomalies](anomalies.md) shows what a violation looks like. The key " +
+			"[`require`](plan-keys.md#require) also takes limits such as `recovery=5s`.",
 		Sections: []reference.Section{{Kind: "guarantee", Entries: entries}},
 	}
 }
