@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The groups of packages in the module's directory internal. docs/design.md says what each is for.
+// The groups of packages in the module's directory internal. CONTRIBUTING.md says what each is for.
 var (
 	lowerGroups = []string{"internal/text/", "internal/host/", "internal/logs/", "internal/contract/"}
 	upperGroups = []string{"internal/deploy/", "internal/series/", "internal/debug/", "internal/testing/"}

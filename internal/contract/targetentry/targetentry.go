@@ -20,8 +20,8 @@ func Of(name string, about harness.About) reference.Entry {
 // Promises returns the promised guarantees and the excluded faults, with links to the pages on which the vendor states them.
 func Promises(about harness.About) string {
 	text := reference.Code(about.Promises...)
-	for i, page := range strings.Fields(about.Source) {
-		text += fmt.Sprintf(" [%d](%s)", i+1, page)
+	for page := range strings.FieldsSeq(about.Source) {
+		text += fmt.Sprintf("; [source](%s)", page)
 	}
 	for _, e := range about.Exclusions {
 		text += fmt.Sprintf("; excludes [%s](%s)", e, e.Source)

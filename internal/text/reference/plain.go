@@ -6,9 +6,13 @@ import (
 	"strings"
 )
 
-var link = regexp.MustCompile(`\[([^\]]+)\]\(([^)\s]+)\)`)
+var (
+	link     = regexp.MustCompile(`\[([^\]]+)\]\(([^)\s]+)\)`)
+	onlyCode = regexp.MustCompile("^(`[^`]*`(, )?)+$")
+)
 
-// Plain returns a text of the entry without its markup. A link is followed by its web address.
+// Plain returns a text of the entry as one line for a terminal. A link is followed by its web address. Code spans keep their backquotes
+// where they have to be told from the words around them.
 func (m Match) Plain(text string) string {
 	base, _ := url.Parse(m.Address) // Find has built it
 	text = link.ReplaceAllStringFunc(text, func(markup string) string {
@@ -19,5 +23,8 @@ func (m Match) Plain(text string) string {
 		}
 		return parts[1] + " (" + address.String() + ")"
 	})
-	return strings.ReplaceAll(text, "`", "")
+	if onlyCode.MatchString(text) {
+		text = strings.ReplaceAll(text, "`", "")
+	}
+	return strings.Join(strings.Fields(text), " ")
 }

@@ -121,12 +121,15 @@ func Find(pages []Page, name string) (found []Match) {
 	for _, page := range pages {
 		for _, section := range page.Sections {
 			for _, entry := range section.Entries {
-				if !isIt(entry.Name) && !slices.ContainsFunc(entry.OtherNames, isIt) {
+				names := append([]string{entry.Name}, entry.OtherNames...)
+				at := slices.IndexFunc(names, isIt)
+				if at < 0 {
 					continue
 				}
 				heading := entry.Name
 				if section.IsTable {
 					heading = section.Title
+					entry.Name = names[at] // a row may describe several things
 				}
 				found = append(found, Match{entry, section.Kind, page.File.Address(heading)})
 			}

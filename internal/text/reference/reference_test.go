@@ -44,8 +44,12 @@ func TestMarkdownEscapesOnlyProse(t *testing.T) {
 }
 
 func TestPlainTextHasWholeAddresses(t *testing.T) {
-	got := Find(pages, "length")[0].Plain("See `x` in [Faults](../faults.md#swarms).")
-	if want := "See x in Faults (" + Repository + "docs/faults.md#swarms)."; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	for text, want := range map[string]string{
+		"See `x`\nin [Faults](../faults.md#swarms).": "See `x` in Faults (" + Repository + "docs/faults.md#swarms).",
+		"`kill`, `kill:all`":                         "kill, kill:all",
+	} {
+		if got := Find(pages, "length")[0].Plain(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
