@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -96,16 +95,4 @@ func manualPages(t *testing.T) []string {
 		pages = append(pages, found...)
 	}
 	return pages
-}
-
-// says returns what capsize prints.
-func says(t *testing.T, args ...string) string {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env = append(os.Environ(), capsizetest.Variable+"=1")
-	text, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("capsize %s: %v", strings.Join(args, " "), err)
-	}
-	return string(text)
 }
