@@ -18,9 +18,6 @@ import (
 	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
-// defaultPath is where a container engine looks for a program if the image sets no PATH.
-const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
 // compiledOut has the results of [findCompiledOut] by [scannedKey], because each run of a search builds its target again.
 var compiledOut sync.Map
 
@@ -55,7 +52,7 @@ func programPaths(c *project.Container) (paths []string) {
 	if strings.Contains(program, "/") {
 		return []string{resolveIn(cmp.Or(c.WorkingDir, c.Resolved.WorkingDir), program)}
 	}
-	for dir := range strings.SplitSeq(cmp.Or(launch.Env["PATH"], defaultPath), ":") {
+	for dir := range strings.SplitSeq(cmp.Or(launch.Env["PATH"], usualPath), ":") {
 		paths = append(paths, path.Join("/", dir, program))
 	}
 	return paths

@@ -14,6 +14,7 @@ import (
 )
 
 // usualPath is where the shell of a node looks for programs, after the folders of those that the commands name.
+// A container engine uses the same directories if the image sets no PATH.
 const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // named is what commands name of this machine.
