@@ -37,9 +37,9 @@ linters:
     rules:
       - path: _test\.go
         linters: [errcheck, forbidigo, funlen, lll]
-      - path: cmd/capsize(-node)?/main\.go|targets/(local/main|native/hub/(hub|init)_linux)\.go|harness/virtualtime/bubble\.go
+      - path: cmd/capsize(-node)?/main\.go|targets/local/main\.go|internal/node/hub/(hub|init)_linux\.go|internal/simulation/virtualtime/bubble\.go
         linters: [forbidigo]
-      - path: targets/program/examples/.*/main\.go|internal/deploy/bridge/serve\.go # programs of their own
+      - path: targets/program/examples/.*/main\.go|internal/node/bridge/serve\.go # programs of their own
         linters: [forbidigo]
       - linters: [errcheck]
         text: ^Error return value is not checked # of a channel

@@ -23,9 +23,8 @@
 //
 // # Reading results
 //
-//   - [github.com/capsize-dev/capsize/harness/history] reads and writes histories, including Jepsen's.
-//   - [github.com/capsize-dev/capsize/harness/store] manages run directories.
-//   - [github.com/capsize-dev/capsize/harness/report] renders results as text, HTML, Markdown and JUnit.
+// [github.com/capsize-dev/capsize/harness/history] reads and writes histories, including Jepsen's, and
+// [github.com/capsize-dev/capsize/harness/record] defines the other files of a run.
 //
 // # Extending the command
 //

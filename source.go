@@ -11,21 +11,21 @@ import (
 //go:embed cmd/capsize-node/*.go
 //go:embed internal/contract/disconnect/*.go
 //go:embed internal/contract/exemption/*.go
-//go:embed internal/deploy/bridge/*.go
-//go:embed internal/deploy/nodemain/*.go
-//go:embed internal/deploy/project/*.go
-//go:embed internal/logs/nodelog/*.go
-//go:embed targets/containers/agent/clock/*.go targets/containers/agent/clock/*.s
-//go:embed targets/containers/agent/server/*.go
-//go:embed targets/internal/childcrash/*.go
-//go:embed targets/internal/damage/*.go
-//go:embed targets/internal/resolver/*.go
-//go:embed targets/internal/rootfs/*.go
-//go:embed targets/internal/survey/*.go
-//go:embed targets/native/disk/*.go
-//go:embed targets/native/hub/*.go
-//go:embed targets/nodes/router/*.go
-//go:embed targets/program/spawner/*.go
+//go:embed internal/contract/project/*.go
+//go:embed internal/node/bridge/*.go
+//go:embed internal/node/childcrash/*.go
+//go:embed internal/node/clock/*.go internal/node/clock/*.s
+//go:embed internal/node/damage/*.go
+//go:embed internal/node/disk/*.go
+//go:embed internal/node/hub/*.go
+//go:embed internal/node/nodemain/*.go
+//go:embed internal/node/resolver/*.go
+//go:embed internal/node/rootfs/*.go
+//go:embed internal/node/router/*.go
+//go:embed internal/node/server/*.go
+//go:embed internal/node/spawner/*.go
+//go:embed internal/node/survey/*.go
+//go:embed internal/text/nodelog/*.go
 var nodeSource embed.FS
 
 //go:embed targets/program/examples/application targets/program/examples/compose targets/program/examples/tests

@@ -10,7 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -106,9 +106,9 @@ func readStale(pairs []history.Pair) {
 }
 
 // benchmark checks a history again and again.
-func benchmark(b *testing.B, model string, pairs []history.Pair, want harness.Validity) {
+func benchmark(b *testing.B, model string, pairs []history.Pair, want consistency.Validity) {
 	b.ReportAllocs() // what it allocates is more than what it takes beyond the history at any time
-	c, ctx := checkerOf(b, model), harness.CheckOptions{VerdictOnly: true}.With(b.Context())
+	c, ctx := checkerOf(b, model), consistency.CheckOptions{VerdictOnly: true}.With(b.Context())
 	for b.Loop() {
 		if v := checkWith(b, ctx, c, pairs); v.Validity != want {
 			b.Fatalf("%s: %s", v.Validity, v.Reason)
@@ -123,9 +123,9 @@ func BenchmarkOneKey(b *testing.B) {
 		for _, clients := range []int{5, 20, 100} {
 			for _, pending := range []int{0, 1, 10} {
 				l := load{ops: 1_000_000, clients: clients, keys: 1, pending: pending, cas: cas}
-				b.Run(l.String(), func(b *testing.B) { benchmark(b, "cas-register", l.history().Pairs, harness.Valid) })
+				b.Run(l.String(), func(b *testing.B) { benchmark(b, "cas-register", l.history().Pairs, consistency.Valid) })
 				l.stale = true
-				b.Run(l.String(), func(b *testing.B) { benchmark(b, "cas-register", l.history().Pairs, harness.Invalid) })
+				b.Run(l.String(), func(b *testing.B) { benchmark(b, "cas-register", l.history().Pairs, consistency.Invalid) })
 			}
 		}
 	}
@@ -147,8 +147,8 @@ func BenchmarkOneStaleRead(b *testing.B) {
 	readTwice(pairs)
 	c := checkerOf(b, "register")
 	for b.Loop() {
-		if v := check(b, c, pairs); v.Weaker[harness.Sequential] != harness.Valid {
-			b.Fatalf("%s: %s, sequential %s", v.Validity, v.Reason, v.Weaker[harness.Sequential])
+		if v := check(b, c, pairs); v.Weaker[consistency.Sequential] != consistency.Valid {
+			b.Fatalf("%s: %s, sequential %s", v.Validity, v.Reason, v.Weaker[consistency.Sequential])
 		}
 	}
 }
@@ -159,7 +159,7 @@ func BenchmarkHundredKeys(b *testing.B) {
 		for _, pending := range []int{0, 1} {
 			l := load{ops: 1_000_000, clients: clients, keys: 100, pending: pending}
 			h := l.history()
-			b.Run(l.String()+"/by=capsize", func(b *testing.B) { benchmark(b, "register", h.Pairs, harness.Valid) })
+			b.Run(l.String()+"/by=capsize", func(b *testing.B) { benchmark(b, "register", h.Pairs, consistency.Valid) })
 			b.Run(l.String()+"/by=porcupine", func(b *testing.B) {
 				for b.Loop() {
 					for _, pairs := range h.ByKey() {
@@ -199,7 +199,7 @@ func porcupineOperations(pairs []history.Pair) []porcupine.Operation {
 // BenchmarkDatatypes checks 100 keys of 300 operations each: correct, and with wrong reads.
 func BenchmarkDatatypes(b *testing.B) {
 	for _, model := range append([]string{"set"}, datatypes...) {
-		for lies, want := range []harness.Validity{harness.Valid, harness.Invalid} {
+		for lies, want := range []consistency.Validity{consistency.Valid, consistency.Invalid} {
 			d := dice{model: model, ops: 300, processes: 5, lies: lies, complete: true}
 			pairs := d.keys(rand.New(rand.NewPCG(1, 1)), 100)
 			b.Run(fmt.Sprintf("%s/%s", model, want), func(b *testing.B) { benchmark(b, model, pairs, want) })
@@ -221,5 +221,5 @@ func BenchmarkSet(b *testing.B) {
 		p := &pairs[i]
 		p.Outcome, p.Index, p.End, p.Call, p.Return = history.OK, 2*i, 2*i+1, at1(2*i), at1(2*i+1)
 	}
-	benchmark(b, "set", pairs, harness.Valid)
+	benchmark(b, "set", pairs, consistency.Valid)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -66,15 +66,15 @@ func TestTimeEndsForOneKey(t *testing.T) {
 
 	// The budget is wall-clock time. On a busy machine, a short one can end before the search has had a processor.
 	const progress = "the search linearized at most"
-	var v harness.Verdict
+	var v consistency.Verdict
 	for limit := 300 * time.Millisecond; limit < time.Minute; limit *= 2 {
-		v = check(t, checkerWithin(t, "cas-register", harness.Budget{Time: limit}), pairs)
+		v = check(t, checkerWithin(t, "cas-register", consistency.Budget{Time: limit}), pairs)
 		if len(v.Undecided) <= 1 && strings.Contains(v.Reason, progress) {
 			break
 		}
 	}
 
-	if v.Validity != harness.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) {
+	if v.Validity != consistency.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) {
 		t.Fatalf("%s, undecided %q: %s", v.Validity, v.Undecided, v.Reason)
 	}
 	if !strings.HasPrefix(v.Reason, "1 of 3 keys is still undecided") || !strings.Contains(v.Reason, progress) {
@@ -87,13 +87,13 @@ func TestTimeEndsForOneKey(t *testing.T) {
 func TestOneViolationIsEnough(t *testing.T) {
 	t.Parallel()
 	pairs := slices.Concat(hard("hard", 0), easy("bad", afterHard, true))
-	c := checkerWithin(t, "cas-register", harness.Budget{Time: time.Second})
+	c := checkerWithin(t, "cas-register", consistency.Budget{Time: time.Second})
 	for cause, ctx := range map[string]context.Context{
 		"(the check stopped after finding a violation on another key": t.Context(),
-		"(out of time)": harness.CheckOptions{EveryKey: true}.With(t.Context()),
+		"(out of time)": consistency.CheckOptions{EveryKey: true}.With(t.Context()),
 	} {
 		v := checkWith(t, ctx, c, pairs)
-		if v.Validity != harness.Invalid || len(v.Anomalies) == 0 || v.Anomalies[0].Key != "bad" ||
+		if v.Validity != consistency.Invalid || len(v.Anomalies) == 0 || v.Anomalies[0].Key != "bad" ||
 			!slices.Equal(v.Undecided, []string{"hard"}) || !strings.Contains(v.Reason, cause) {
 			t.Errorf("%s: %s, undecided %q: %s", cause, v.Validity, v.Undecided, v.Reason)
 		}
@@ -105,16 +105,16 @@ func TestBudgetOfTheContext(t *testing.T) {
 	t.Parallel()
 	const soon, little = 200 * time.Millisecond, 4 << 20
 	for name, c := range map[string]struct {
-		own, context harness.Budget
+		own, context consistency.Budget
 		cause        string
 	}{
-		"own time":       {harness.Budget{Time: soon}, harness.Budget{Memory: 8 << 30}, "(out of time)"},
-		"own memory":     {harness.Budget{Memory: little}, harness.Budget{Time: time.Minute}, "(memory limit reached)"},
-		"context time":   {harness.Budget{Time: time.Hour}, harness.Budget{Time: soon}, "(out of time)"},
-		"context memory": {harness.Budget{Time: time.Minute}, harness.Budget{Memory: little}, "(memory limit reached)"},
+		"own time":       {consistency.Budget{Time: soon}, consistency.Budget{Memory: 8 << 30}, "(out of time)"},
+		"own memory":     {consistency.Budget{Memory: little}, consistency.Budget{Time: time.Minute}, "(memory limit reached)"},
+		"context time":   {consistency.Budget{Time: time.Hour}, consistency.Budget{Time: soon}, "(out of time)"},
+		"context memory": {consistency.Budget{Time: time.Minute}, consistency.Budget{Memory: little}, "(memory limit reached)"},
 	} {
-		v := checkWith(t, harness.CheckOptions{Budget: c.context}.With(t.Context()), checkerWithin(t, "cas-register", c.own), hard("", 0))
-		if v.Validity != harness.Unknown || !strings.Contains(v.Reason, c.cause) {
+		v := checkWith(t, consistency.CheckOptions{Budget: c.context}.With(t.Context()), checkerWithin(t, "cas-register", c.own), hard("", 0))
+		if v.Validity != consistency.Unknown || !strings.Contains(v.Reason, c.cause) {
 			t.Errorf("%s: %s: %s", name, v.Validity, v.Reason)
 		}
 	}
@@ -125,7 +125,7 @@ func TestDeadlineOfTheContext(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 	defer cancel()
 	v := checkWith(t, ctx, checkerOf(t, "cas-register"), hard("", 0))
-	if v.Validity != harness.Unknown || !strings.Contains(v.Reason, "(out of time)") {
+	if v.Validity != consistency.Unknown || !strings.Contains(v.Reason, "(out of time)") {
 		t.Fatalf("%s: %s", v.Validity, v.Reason)
 	}
 }
@@ -135,14 +135,14 @@ func TestInterrupt(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	ctx = harness.CheckOptions{Progress: func(done, all int) {
+	ctx = consistency.CheckOptions{Progress: func(done, all int) {
 		if done == 2 && all == 3 {
 			cancel()
 		}
 	}}.With(ctx)
 	pairs := slices.Concat(easy("a", 0, false), easy("b", 100, false), hard("hard", afterHard))
 	v := checkWith(t, ctx, checkerOf(t, "cas-register"), pairs)
-	if v.Validity != harness.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) || !strings.Contains(v.Reason, "(interrupted)") {
+	if v.Validity != consistency.Unknown || !slices.Equal(v.Undecided, []string{"hard"}) || !strings.Contains(v.Reason, "(interrupted)") {
 		t.Fatalf("%s, undecided %q: %s", v.Validity, v.Undecided, v.Reason)
 	}
 }
@@ -156,7 +156,7 @@ func TestPorcupineEngine(t *testing.T) {
 	for _, stale := range []bool{false, true} {
 		v := checkWith(t, ctx, checkerOf(t, "register"), easy("a", 0, stale))
 		by := map[string]int{"porcupine": 1}
-		if (v.Validity == harness.Invalid) != stale || !cmp.Equal(v.Stats["keys_decided_by"], by) {
+		if (v.Validity == consistency.Invalid) != stale || !cmp.Equal(v.Stats["keys_decided_by"], by) {
 			t.Errorf("stale %t: %s, %v", stale, v.Reason, v.Stats)
 		}
 	}
@@ -175,7 +175,7 @@ func TestProcessorsDoNotMatter(t *testing.T) {
 			v := check(t, checkerOf(t, model), pairs)
 			runtime.GOMAXPROCS(before)
 			text, err := json.MarshalIndent(v, "", " ")
-			if err != nil || v.Validity != harness.Invalid {
+			if err != nil || v.Validity != consistency.Invalid {
 				t.Fatalf("%v, %s: %s", err, v.Validity, v.Reason)
 			}
 			if first == "" {

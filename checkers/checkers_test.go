@@ -6,17 +6,17 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
 // checkerOf returns the checker of a model of the catalogue.
-func checkerOf(t testing.TB, model string) harness.Checker {
-	return checkerWithin(t, model, harness.Budget{})
+func checkerOf(t testing.TB, model string) consistency.Checker {
+	return checkerWithin(t, model, consistency.Budget{})
 }
 
-func checkerWithin(t testing.TB, model string, budget harness.Budget) harness.Checker {
+func checkerWithin(t testing.TB, model string, budget consistency.Budget) consistency.Checker {
 	t.Helper()
 	m, err := checkers.ByName(workloads.Models(), model)
 	if err != nil {
@@ -25,12 +25,12 @@ func checkerWithin(t testing.TB, model string, budget harness.Budget) harness.Ch
 	return m.Checker(budget)
 }
 
-func check(t testing.TB, c harness.Checker, pairs []history.Pair) harness.Verdict {
+func check(t testing.TB, c consistency.Checker, pairs []history.Pair) consistency.Verdict {
 	t.Helper()
 	return checkWith(t, context.Background(), c, pairs)
 }
 
-func checkWith(t testing.TB, ctx context.Context, c harness.Checker, pairs []history.Pair) harness.Verdict {
+func checkWith(t testing.TB, ctx context.Context, c consistency.Checker, pairs []history.Pair) consistency.Verdict {
 	t.Helper()
 	v, err := c.Check(ctx, history.History{Pairs: pairs})
 	if err != nil {

@@ -12,9 +12,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // TestCounterexamplesExplainTheViolation falsifies one response of a linearizable history, and checks each
@@ -25,7 +26,7 @@ func TestCounterexamplesExplainTheViolation(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/values=%d", model, values), func(t *testing.T) {
 				t.Parallel()
 				rng, checker := rand.New(rand.NewPCG(6, uint64(values))), checkerOf(t, model)
-				ctx := harness.CheckOptions{VerdictOnly: true}.With(t.Context())
+				ctx := consistency.CheckOptions{VerdictOnly: true}.With(t.Context())
 				histories := 200
 				if strings.HasSuffix(model, "register") {
 					histories = 1000
@@ -92,7 +93,7 @@ func observes(p history.Pair) bool { return p.F == "read" || p.F == "contains" }
 
 // flawOf says how a counterexample fails to explain the violation, or returns "". lie is the falsified operation.
 // Only the first anomaly, which is the headline, must be free of other violations: a later one may build on it.
-func flawOf(model string, a harness.Anomaly, all []history.Pair, lie history.Pair, first bool) string {
+func flawOf(model string, a consistency.Anomaly, all []history.Pair, lie history.Pair, first bool) string {
 	shown := map[int]bool{}
 	for _, p := range a.Witness {
 		shown[p.Index] = true
@@ -152,7 +153,7 @@ var (
 var functionOf = map[string]string{"compare-and-set": "cas", "lookup": "contains", "removal": "remove", "addition": "add"}
 
 // flawOfSentence checks that the explanation names the wrong operation, and none that is not shown.
-func flawOfSentence(a harness.Anomaly, wrong history.Pair) string {
+func flawOfSentence(a consistency.Anomaly, wrong history.Pair) string {
 	namesWrong := false
 	for _, found := range namedProcess.FindAllStringSubmatch(a.Explanation, -1) {
 		process, _ := strconv.Atoi(found[1])
@@ -164,7 +165,7 @@ func flawOfSentence(a harness.Anomaly, wrong history.Pair) string {
 		namesWrong = namesWrong || is(wrong)
 	}
 	for _, found := range namedSpan.FindAllStringSubmatch(a.Explanation, -1) {
-		if !slices.ContainsFunc(a.Witness, func(p history.Pair) bool { return harness.At(p.Call) == found[1] }) {
+		if !slices.ContainsFunc(a.Witness, func(p history.Pair) bool { return prose.At(p.Call) == found[1] }) {
 			return "the operation at " + found[1] + " is named, but not shown"
 		}
 	}
@@ -176,7 +177,7 @@ func flawOfSentence(a harness.Anomaly, wrong history.Pair) string {
 
 // flawOfName checks that what a register's anomaly is called, and the operation that it is said to have missed, are
 // true of the whole history.
-func flawOfName(a harness.Anomaly, all []history.Pair, wrong history.Pair) string {
+func flawOfName(a consistency.Anomaly, all []history.Pair, wrong history.Pair) string {
 	found := foundBy(wrong)
 	var sources []history.Pair // the acknowledged writes of what the wrong operation found
 	for _, p := range all {
@@ -298,7 +299,7 @@ func TestLateReadsAreNotLosses(t *testing.T) {
 					switch {
 					case a.Name == linearizable.StaleRead:
 						stale++
-					case !strings.HasPrefix(a.Name, "lost") && !strings.HasPrefix(a.Name, "phantom") && !a.Breaks(harness.Durable):
+					case !strings.HasPrefix(a.Name, "lost") && !strings.HasPrefix(a.Name, "phantom") && !a.Breaks(consistency.Durable):
 					case !forgets:
 						t.Fatalf("%s: %s\n%s", a.Name, a.Explanation, show(pairs))
 					case strings.HasPrefix(a.Name, "lost"):
@@ -380,7 +381,7 @@ func TestFocusHasTheElementThatMatters(t *testing.T) {
 		{"list-append", transactions + readTwice, "with 11 instead of 10", 10},
 	} {
 		found := check(t, checkerOf(t, c.model), parseHistory(t, c.history).Pairs).Anomalies
-		at := slices.IndexFunc(found, func(a harness.Anomaly) bool { return strings.Contains(a.Explanation, c.says) })
+		at := slices.IndexFunc(found, func(a consistency.Anomaly) bool { return strings.Contains(a.Explanation, c.says) })
 		if at < 0 {
 			t.Errorf("%s: no explanation says %q: %+v", c.model, c.says, found)
 			continue
@@ -410,7 +411,7 @@ func TestLongHistoriesWithoutTimes(t *testing.T) {
 func TestMembersThatBeginAlike(t *testing.T) {
 	prefix := strings.Repeat("x", 70)
 	text := did("0", "add "+prefix+"a", "true") + did("0", "contains "+prefix+"b", "false")
-	if v := check(t, checkerOf(t, "member-set"), parseHistory(t, text).Pairs); v.Validity != harness.Valid {
+	if v := check(t, checkerOf(t, "member-set"), parseHistory(t, text).Pairs); v.Validity != consistency.Valid {
 		t.Errorf("%s: %s", v.Validity, v.Reason)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -31,7 +31,7 @@ func TestManyDeletes(t *testing.T) {
 	}
 	do("read", nil, int64(7))
 	v := check(t, checkerOf(t, "register"), pairs)
-	if v.Validity != harness.Invalid || v.Anomalies[0].Name != linearizable.StaleRead {
+	if v.Validity != consistency.Invalid || v.Anomalies[0].Name != linearizable.StaleRead {
 		t.Fatalf("%s: %s, %+v", v.Validity, v.Reason, v.Anomalies)
 	}
 	for _, a := range v.Anomalies {
@@ -40,7 +40,7 @@ func TestManyDeletes(t *testing.T) {
 		}
 	}
 	for g, validity := range v.Weaker {
-		if (validity == harness.Unknown) != (g == harness.Durable) {
+		if (validity == consistency.Unknown) != (g == consistency.Durable) {
 			t.Errorf("%s is %s", g, validity)
 		}
 	}

@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // serially parses operations such as "write 2 info", "add 2", "read 2", "final 1" and "cas 1 3 fail", each of which ends before the next
@@ -85,7 +87,7 @@ func TestARolledBackWriteThatWasReadIsADirtyRead(t *testing.T) {
 				}
 			}
 			for g, validity := range v.Weaker {
-				if validity != harness.Valid {
+				if validity != consistency.Valid {
 					broken = append(broken, string(g))
 				}
 			}
@@ -109,7 +111,7 @@ func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
 	)
 	for name, c := range map[string]struct {
 		steps, anomalies string
-		broken           harness.Guarantee
+		broken           consistency.Guarantee
 	}{
 		"the count goes down":        {dirty + "read 1; final 1", "dirty read", ""},
 		"later reads look too low":   {dirty + "add 40; read 41; add 50; final 91", "dirty read", ""},
@@ -120,10 +122,10 @@ func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
 		"a refused one fits":         {refused + "add 30 info; read 30; add 40 info; read 40; final 40", "non-linearizable", ""},
 		"the old primary continues":  {refused + "add 20; add 30 info; read 30; final 20", "count going down, non-linearizable", ""},
 		"an equal one may be lost":   {dirty + "add 30; final 31", "lost increment", ""},
-		"another increment is lost":  {dirty + "add 40; add 5; final 71", "lost increment", harness.Durable},
-		"it was acknowledged":        {"add 1; add 30; read 31; add 40; final 41", "lost increment", harness.Durable},
-		"it was refused":             {refused + "add 2 info; read 10; final 10", aborted + ", phantom increment", harness.DefiniteErrors},
-		"an old state fits":          {refused + "add 20; add 30 info; final 30", aborted + ", non-linearizable", harness.DefiniteErrors},
+		"another increment is lost":  {dirty + "add 40; add 5; final 71", "lost increment", consistency.Durable},
+		"it was acknowledged":        {"add 1; add 30; read 31; add 40; final 41", "lost increment", consistency.Durable},
+		"it was refused":             {refused + "add 2 info; read 10; final 10", aborted + ", phantom increment", consistency.DefiniteErrors},
+		"an old state fits":          {refused + "add 20; add 30 info; final 30", aborted + ", non-linearizable", consistency.DefiniteErrors},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := check(t, checkerOf(t, "counter"), serially(t, c.steps).Pairs)
@@ -135,10 +137,10 @@ func TestARolledBackIncrementThatWasReadIsADirtyRead(t *testing.T) {
 				t.Errorf("found %q, want %q", got, c.anomalies)
 			}
 
-			for _, g := range []harness.Guarantee{harness.Durable, harness.DefiniteErrors} {
-				want := harness.Valid
+			for _, g := range []consistency.Guarantee{consistency.Durable, consistency.DefiniteErrors} {
+				want := consistency.Valid
 				if g == c.broken {
-					want = harness.Invalid
+					want = consistency.Invalid
 				}
 				if v.Weaker[g] != want {
 					t.Errorf("%s is %s, want %s", g, v.Weaker[g], want)
@@ -168,7 +170,7 @@ func TestTheCounterOfADeposedPrimaryIsDurableAndHasDefiniteErrors(t *testing.T) 
 
 		text := fmt.Sprintf("%s; final %d", strings.Join(steps, "; "), count[majority])
 		v := check(t, checkerOf(t, "counter"), serially(t, text).Pairs)
-		if v.Validity != harness.Valid && (v.Weaker[harness.Durable] != harness.Valid || v.Weaker[harness.DefiniteErrors] != harness.Valid) {
+		if v.Validity != consistency.Valid && (v.Weaker[consistency.Durable] != consistency.Valid || v.Weaker[consistency.DefiniteErrors] != consistency.Valid) {
 			t.Errorf("seed %d: %v in %s", seed, v.Weaker, text)
 		}
 	}
@@ -198,7 +200,7 @@ func TestIncrementsThatArriveInAnyOrderAreNoDirtyReads(t *testing.T) {
 
 		text := fmt.Sprintf("%s; final %d", strings.Join(steps, "; "), total)
 		v := check(t, checkerOf(t, "counter"), serially(t, text).Pairs)
-		if slices.ContainsFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Name == "dirty read" }) {
+		if slices.ContainsFunc(v.Anomalies, func(a consistency.Anomaly) bool { return a.Name == "dirty read" }) {
 			t.Errorf("seed %d: a dirty read in %s", seed, text)
 		}
 	}
@@ -207,11 +209,11 @@ func TestIncrementsThatArriveInAnyOrderAreNoDirtyReads(t *testing.T) {
 // The findings of a run are sorted by time, so the example of a dirty read must not end later than that of a symptom.
 func TestADirtyReadHeadsARun(t *testing.T) {
 	rec := harness.Recorded{
-		Info:    harness.RunInfo{Schema: harness.RunSchema, Status: "done", Promises: []harness.Guarantee{harness.Linearizable}},
+		Info:    record.RunInfo{Schema: record.RunSchema, Status: "done", Promises: []consistency.Guarantee{consistency.Linearizable}},
 		History: serially(t, "write 1; write 2 info; read 2; again 1; read 1; cas 2 4 fail; cas 1 3; final 3"),
 	}
-	res := harness.Judge(t.Context(), rec, checkerOf(t, "cas-register"), harness.Budget{})
-	if res.Verdict != harness.Invalid || res.Findings[0].Name != "dirty read" {
+	res := harness.Judge(t.Context(), rec, checkerOf(t, "cas-register"), consistency.Budget{})
+	if res.Verdict != consistency.Invalid || res.Findings[0].Name != "dirty read" {
 		t.Errorf("%s: %s", res.Verdict, res.Reason)
 	}
 }
@@ -275,13 +277,13 @@ func TestADeposedPrimaryLosesNoUpdate(t *testing.T) {
 func TestOnlyADirtyReadThatReadsShowMayBeTheDelayOfAnApplication(t *testing.T) {
 	for evidence, isReported := range map[string]bool{"read 1; write 3": false, "cas 1 3": true} {
 		rec := harness.Recorded{
-			Info: harness.RunInfo{
-				Status: "done", Application: &harness.Application{}, FinalStart: 1, Promises: []harness.Guarantee{harness.Durable},
+			Info: record.RunInfo{
+				Status: "done", Application: &record.Application{}, FinalStart: 1, Promises: []consistency.Guarantee{consistency.Durable},
 			},
 			History: serially(t, "write 1; write 2 info; read 2; "+evidence+"; final 3"),
 		}
-		res := harness.Judge(t.Context(), rec, checkerOf(t, "cas-register"), harness.Budget{})
-		if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == "dirty read" }) != isReported {
+		res := harness.Judge(t.Context(), rec, checkerOf(t, "cas-register"), consistency.Budget{})
+		if slices.ContainsFunc(res.Findings, func(f record.Finding) bool { return f.Name == "dirty read" }) != isReported {
 			t.Errorf("after %s: %s: %s", evidence, res.Verdict, res.Reason)
 		}
 	}

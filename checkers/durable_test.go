@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -20,17 +20,17 @@ func TestDurableWithoutFinalReads(t *testing.T) {
 		name, pattern string
 		clients       int
 		strikes       []history.Strike
-		want          harness.Validity
+		want          consistency.Validity
 	}{
-		{"gone for good", "+------", 3, nil, harness.Invalid},
-		{"gone for good after a fault", "+---------", 3, []history.Strike{healed}, harness.Invalid},
-		{"replicas catch up", "+------+", 3, nil, harness.Valid},
-		{"one replica is behind at the end", "+-+-+-+-", 3, nil, harness.Unknown},
-		{"missing for a short time", "+++++--", 3, nil, harness.Unknown},
-		{"missing for one client", "-------", 1, nil, harness.Unknown},
-		{"missing mostly during a fault", "+-----", 3, []history.Strike{healed}, harness.Unknown},
-		{"missing during a fault that never ends", "+------", 3, []history.Strike{{State: history.Injected}}, harness.Unknown},
-		{"only a recent write is missing", "+++++w+", 3, nil, harness.Unknown},
+		{"gone for good", "+------", 3, nil, consistency.Invalid},
+		{"gone for good after a fault", "+---------", 3, []history.Strike{healed}, consistency.Invalid},
+		{"replicas catch up", "+------+", 3, nil, consistency.Valid},
+		{"one replica is behind at the end", "+-+-+-+-", 3, nil, consistency.Unknown},
+		{"missing for a short time", "+++++--", 3, nil, consistency.Unknown},
+		{"missing for one client", "-------", 1, nil, consistency.Unknown},
+		{"missing mostly during a fault", "+-----", 3, []history.Strike{healed}, consistency.Unknown},
+		{"missing during a fault that never ends", "+------", 3, []history.Strike{{State: history.Injected}}, consistency.Unknown},
+		{"only a recent write is missing", "+++++w+", 3, nil, consistency.Unknown},
 	} {
 		for _, m := range []struct{ model, before, write, has, lacks string }{
 			{"register", "", "write", "1", "nil"},
@@ -60,13 +60,13 @@ func TestDurableWithoutFinalReads(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			at := slices.IndexFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Breaks(harness.Durable) })
-			switch got := v.Weaker[harness.Durable]; {
-			case got != c.want || (at >= 0) != (got == harness.Invalid):
+			at := slices.IndexFunc(v.Anomalies, func(a consistency.Anomaly) bool { return a.Breaks(consistency.Durable) })
+			switch got := v.Weaker[consistency.Durable]; {
+			case got != c.want || (at >= 0) != (got == consistency.Invalid):
 				t.Errorf("%s, %v: durable is %s: %+v", c.name, m, got, v.Anomalies)
-			case got == harness.Unknown && !strings.Contains(v.WhyUnknown[harness.Durable], "mark those reads as final"):
+			case got == consistency.Unknown && !strings.Contains(v.WhyUnknown[consistency.Durable], "mark those reads as final"):
 				t.Errorf("%s, %v: no advice: %q", c.name, m, v.WhyUnknown)
-			case got == harness.Invalid && !strings.Contains(v.Anomalies[at].Explanation, "No read is marked as final"):
+			case got == consistency.Invalid && !strings.Contains(v.Anomalies[at].Explanation, "No read is marked as final"):
 				t.Errorf("%s, %v: the explanation is: %s", c.name, m, v.Anomalies[at].Explanation)
 			}
 		}
@@ -90,56 +90,56 @@ func TestWeakerGuaranteesAreChecked(t *testing.T) {
 	`
 	for _, c := range []struct {
 		name, model, history string
-		g                    harness.Guarantee
-		want                 harness.Validity
+		g                    consistency.Guarantee
+		want                 consistency.Validity
 	}{
-		{"a counter lost its first increment", "counter", counter, harness.Durable, harness.Invalid},
-		{"another replica of it has all", "counter", counter + "2 invoke read final\n2 ok read 3 final", harness.Durable, harness.Valid},
+		{"a counter lost its first increment", "counter", counter, consistency.Durable, consistency.Invalid},
+		{"another replica of it has all", "counter", counter + "2 invoke read final\n2 ok read 3 final", consistency.Durable, consistency.Valid},
 		{"only another key has a final read", "register", `
 			0 invoke write @x 1
 			0 ok write @x
 			1 invoke read @x
 			1 ok read @x nil
 			2 invoke read @y final
-			2 ok read @y nil final`, harness.Durable, harness.Unknown},
+			2 ok read @y nil final`, consistency.Durable, consistency.Unknown},
 		{"a later append follows a lost one", "append", `
 			0 invoke append 1
 			0 ok append
 			0 invoke append 2
 			0 ok append
 			1 invoke read final
-			1 ok read [2] final`, harness.LinearizableWrites, harness.Invalid},
+			1 ok read [2] final`, consistency.LinearizableWrites, consistency.Invalid},
 		{"transactions: the final read contradicts a longer one", "list-append", txns + `
 			1 invoke txn [[r x nil]]
 			1 ok txn [[r x [1 2]]]
 			2 invoke txn [[r x nil] [r y nil]] final
-			2 ok txn [[r x [2]] [r y [1]]] final`, harness.Durable, harness.Invalid},
+			2 ok txn [[r x [2]] [r y [1]]] final`, consistency.Durable, consistency.Invalid},
 		{"transactions: only another key has a final read", "list-append", txns + `
 			1 invoke txn [[r x nil]]
 			1 ok txn [[r x [1]]]
 			2 invoke txn [[r y nil]] final
-			2 ok txn [[r y [1]]] final`, harness.Durable, harness.Unknown},
+			2 ok txn [[r y [1]]] final`, consistency.Durable, consistency.Unknown},
 		{"transactions: a replica catches up", "list-append", txns + `
 			1 invoke txn [[r x nil]]
 			1 ok txn [[r x [1]]]
 			1 invoke txn [[r x nil]]
-			1 ok txn [[r x [1 2]]]`, harness.Durable, harness.Valid},
+			1 ok txn [[r x [1 2]]]`, consistency.Durable, consistency.Valid},
 		{"transactions: a process misses its own append in a read that contradicts another", "list-append", txns + `
 			1 invoke txn [[r x nil]]
 			1 ok txn [[r x [1 2]]]
 			0 invoke txn [[r x nil]]
-			0 ok txn [[r x [2]]]`, harness.ReadYourWrites, harness.Unknown},
+			0 ok txn [[r x [2]]]`, consistency.ReadYourWrites, consistency.Unknown},
 		{"a bank cannot tell whether a failed transfer happened", "bank", `
 			0 invoke transfer [0 1 5]
 			0 fail transfer
 			1 invoke read
 			1 ok read [5 5]
 			1 invoke read
-			1 ok read [0 5]`, harness.DefiniteErrors, harness.Unknown},
+			1 ok read [0 5]`, consistency.DefiniteErrors, consistency.Unknown},
 	} {
 		v := check(t, checkerOf(t, c.model), parseHistory(t, c.history).Pairs)
-		broken := slices.ContainsFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Breaks(c.g) })
-		if v.Validity != harness.Invalid || v.Weaker[c.g] != c.want || broken != (c.want == harness.Invalid) {
+		broken := slices.ContainsFunc(v.Anomalies, func(a consistency.Anomaly) bool { return a.Breaks(c.g) })
+		if v.Validity != consistency.Invalid || v.Weaker[c.g] != c.want || broken != (c.want == consistency.Invalid) {
 			t.Errorf("%s: %s, and %s is %s; want %s: %+v", c.name, v.Validity, c.g, v.Weaker[c.g], c.want, v.Anomalies)
 		}
 	}
@@ -179,18 +179,18 @@ func TestDurableQueuesMayDeliverTwice(t *testing.T) {
 		for n := range 36 {
 			loses, timeouts := n%3, n/3%3
 			pairs := parseHistory(t, atLeastOnce(rng, loses, timeouts)).Pairs
-			want := harness.Valid
+			want := consistency.Valid
 			if loses > 0 {
-				want = harness.Invalid
+				want = consistency.Invalid
 			}
 
 			v := check(t, checkerOf(t, model), pairs)
-			if v.Validity != harness.Invalid || v.Weaker[harness.Durable] != want {
-				t.Fatalf("%s that loses %d: %s, and durable is %s\n%s", model, loses, v.Validity, v.Weaker[harness.Durable], show(pairs))
+			if v.Validity != consistency.Invalid || v.Weaker[consistency.Durable] != want {
+				t.Fatalf("%s that loses %d: %s, and durable is %s\n%s", model, loses, v.Validity, v.Weaker[consistency.Durable], show(pairs))
 			}
 			for _, a := range v.Anomalies {
-				if a.Breaks(harness.Durable) != (a.Name == "lost write") {
-					t.Fatalf("%s: %s breaks durable: %t", model, a.Name, a.Breaks(harness.Durable))
+				if a.Breaks(consistency.Durable) != (a.Name == "lost write") {
+					t.Fatalf("%s: %s breaks durable: %t", model, a.Name, a.Breaks(consistency.Durable))
 				}
 			}
 		}
@@ -226,12 +226,12 @@ func TestReadUncommitted(t *testing.T) {
 		v := check(t, checkerOf(t, c.model), parseHistory(t, c.history).Pairs)
 		var names []string
 		for _, a := range v.Anomalies {
-			if a.Breaks(harness.ReadUncommitted) {
+			if a.Breaks(consistency.ReadUncommitted) {
 				names = append(names, a.Name)
 			}
 		}
-		want := map[bool]harness.Validity{true: harness.Valid, false: harness.Invalid}[c.anomaly == ""]
-		if v.Weaker[harness.ReadUncommitted] != want || strings.Join(names, ", ") != c.anomaly || v.Weaker[harness.ReadCommitted] != harness.Invalid {
+		want := map[bool]consistency.Validity{true: consistency.Valid, false: consistency.Invalid}[c.anomaly == ""]
+		if v.Weaker[consistency.ReadUncommitted] != want || strings.Join(names, ", ") != c.anomaly || v.Weaker[consistency.ReadCommitted] != consistency.Invalid {
 			t.Errorf("%s: %v, broken by %q", c.name, v.Weaker, names)
 		}
 	}

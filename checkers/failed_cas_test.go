@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -18,7 +18,7 @@ func TestFailedCASAgainstPorcupine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rng, seen, spurious := rand.New(rand.NewPCG(11, 12)), map[harness.Validity]int{}, 0
+	rng, seen, spurious := rand.New(rand.NewPCG(11, 12)), map[consistency.Validity]int{}, 0
 	for range 400 {
 		pairs := dice{
 			model: "cas-register", ops: 15 + rng.IntN(25), processes: 2 + rng.IntN(5), fails: 5, pending: rng.IntN(3) * 10,
@@ -32,7 +32,7 @@ func TestFailedCASAgainstPorcupine(t *testing.T) {
 		if len(v.Anomalies) == 1 && v.Anomalies[0].Name == linearizable.SpuriousFailure {
 			spurious++
 		}
-		if v.Validity != harness.Valid {
+		if v.Validity != consistency.Valid {
 			continue
 		}
 		silent, longer := slices.Clone(pairs), slices.Clone(pairs)
@@ -44,22 +44,22 @@ func TestFailedCASAgainstPorcupine(t *testing.T) {
 		}
 		fewer := slices.DeleteFunc(slices.Clone(pairs), func(p history.Pair) bool { return p.ConditionFailed && rng.IntN(2) == 0 })
 		for what, changed := range map[string][]history.Pair{"silent": silent, "longer": longer, "fewer": fewer} {
-			if now := check(t, c, changed); now.Validity == harness.Invalid {
+			if now := check(t, c, changed); now.Validity == consistency.Invalid {
 				t.Fatalf("valid, but not with %s failures: %s\n%s", what, now.Reason, show(pairs))
 			}
 		}
 	}
-	if seen[harness.Valid] < 50 || seen[harness.Invalid] < 50 || spurious < 20 {
+	if seen[consistency.Valid] < 50 || seen[consistency.Invalid] < 50 || spurious < 20 {
 		t.Fatalf("the histories are too much alike: %v, %d spurious failures", seen, spurious)
 	}
 }
 
 // TestFailuresWithoutAMismatch: only a reported mismatch says something about the value.
 func TestFailuresWithoutAMismatch(t *testing.T) {
-	for text, want := range map[string]harness.Validity{
-		"0 invoke write 1\n0 ok write\n1 invoke cas [1 2]\n1 fail cas unmet\n0 invoke read\n0 ok read 1": harness.Invalid,
-		"0 invoke write 1\n0 ok write\n1 invoke cas [1 2]\n1 fail cas\n0 invoke read\n0 ok read 1":       harness.Valid,
-		"0 invoke write 1\n0 ok write\n1 invoke cas [2 3]\n1 fail cas unmet":                             harness.Unknown,
+	for text, want := range map[string]consistency.Validity{
+		"0 invoke write 1\n0 ok write\n1 invoke cas [1 2]\n1 fail cas unmet\n0 invoke read\n0 ok read 1": consistency.Invalid,
+		"0 invoke write 1\n0 ok write\n1 invoke cas [1 2]\n1 fail cas\n0 invoke read\n0 ok read 1":       consistency.Valid,
+		"0 invoke write 1\n0 ok write\n1 invoke cas [2 3]\n1 fail cas unmet":                             consistency.Unknown,
 	} {
 		if v := check(t, checkerOf(t, "cas-register"), parseHistory(t, text).Pairs); v.Validity != want {
 			t.Errorf("%s: %s\n%s", v.Validity, v.Reason, text)
@@ -69,9 +69,9 @@ func TestFailuresWithoutAMismatch(t *testing.T) {
 
 func TestAMismatchThatTookEffectBreaksDefiniteErrors(t *testing.T) {
 	const start = "0 invoke write 1\n0 ok write\n1 invoke cas [2 3]\n1 fail cas unmet\n0 invoke read\n0 ok read "
-	for value, want := range map[string]harness.Validity{"3": harness.Invalid, "4": harness.Valid} {
+	for value, want := range map[string]consistency.Validity{"3": consistency.Invalid, "4": consistency.Valid} {
 		verdict := check(t, checkerOf(t, "cas-register"), parseHistory(t, start+value).Pairs)
-		if got := verdict.Weaker[harness.DefiniteErrors]; got != want {
+		if got := verdict.Weaker[consistency.DefiniteErrors]; got != want {
 			t.Errorf("after a read of %s, definite-errors is %s, want %s", value, got, want)
 		}
 	}

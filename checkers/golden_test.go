@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/workloads"
@@ -90,11 +90,11 @@ func goldenHistory(model string, n int) history.History {
 }
 
 func outcome(t *testing.T, model string, h history.History) string {
-	v, err := checkerOf(t, model).Check(harness.CheckOptions{VerdictOnly: true}.With(context.Background()), h)
+	v, err := checkerOf(t, model).Check(consistency.CheckOptions{VerdictOnly: true}.With(context.Background()), h)
 	if err != nil {
 		return "error: " + err.Error()
 	}
-	slices.SortFunc(v.Anomalies, func(a, b harness.Anomaly) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(v.Anomalies, func(a, b consistency.Anomaly) int { return cmp.Compare(a.Name, b.Name) })
 	line := v.Validity.String()
 	for _, a := range v.Anomalies {
 		line += fmt.Sprintf("; %s %s %d×, %d ops", a.Name, a.Key, a.Count, len(a.Witness))

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -40,13 +40,13 @@ func TestAgainstBruteForce(t *testing.T) {
 func againstBruteForce(t *testing.T, d dice) {
 	rng := rand.New(rand.NewPCG(uint64(d.pending), uint64(d.values*100+d.lies)))
 	c := checkerOf(t, d.model)
-	seen := map[harness.Validity]int{}
+	seen := map[consistency.Validity]int{}
 	for range 300 {
 		d.ops = 4 + rng.IntN(5)
 		pairs := d.roll(rng)
 		v := check(t, c, pairs)
 		seen[v.Validity]++
-		if legal := brute(d.model, pairs); legal == (v.Validity == harness.Invalid) {
+		if legal := brute(d.model, pairs); legal == (v.Validity == consistency.Invalid) {
 			t.Fatalf("linearizable by brute force: %t; the checker says %s: %s\n%s", legal, v.Validity, v.Reason, show(pairs))
 		}
 		if len(v.Undecided) > 0 {
@@ -56,13 +56,13 @@ func againstBruteForce(t *testing.T, d dice) {
 			checkWitness(t, d.model, a, pairs)
 		}
 	}
-	if seen[harness.Valid] == 0 || (seen[harness.Invalid] > 0) != (d.lies > 0) {
+	if seen[consistency.Valid] == 0 || (seen[consistency.Invalid] > 0) != (d.lies > 0) {
 		t.Fatalf("the histories are too much alike: %v", seen)
 	}
 }
 
 // checkWitness requires that the operations of a counterexample are illegal on their own, and legal without any read.
-func checkWitness(t *testing.T, model string, a harness.Anomaly, all []history.Pair) {
+func checkWitness(t *testing.T, model string, a consistency.Anomaly, all []history.Pair) {
 	t.Helper()
 	a.Witness = relevant(model, a, all)
 	if brute(model, a.Witness) {
@@ -91,7 +91,7 @@ var longer = []string{
 }
 
 // relevant leaves out of reads what the counterexample is not about: they are shown as they were.
-func relevant(model string, a harness.Anomaly, all []history.Pair) []history.Pair {
+func relevant(model string, a consistency.Anomaly, all []history.Pair) []history.Pair {
 	witness := slices.Clone(a.Witness)
 	for i, p := range witness {
 		elements, list := p.Output.([]int64)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -29,7 +29,7 @@ func TestLostAnswers(t *testing.T) {
 			}
 			want := explained(model, pairs)
 			got, v := understood(t, model, answered(pairs))
-			if (v.Validity == harness.Invalid) == want {
+			if (v.Validity == consistency.Invalid) == want {
 				t.Errorf("%s %d: %v (%s), but explained: %v\n%s\n%v", model, n, v.Validity, v.Reason, want, listing(pairs), got.Notes)
 			}
 			if want {
@@ -58,7 +58,7 @@ func TestLostAnswersOfASet(t *testing.T) {
 		pair(0, 5, "add", nil, int64(7)), pair(1, 7, "read", nil, []int64{1, 2, 7}), pair(2, 8, "read", nil, []int64{2}),
 		pair(3, -1, "add", nil, nil), pair(6, -1, "add", nil, nil),
 	})
-	if v.Validity != harness.Valid {
+	if v.Validity != consistency.Valid {
 		t.Errorf("%s\n%s", v.Reason, listing(h.Pairs))
 	}
 }
@@ -92,7 +92,7 @@ func answered(pairs []history.Pair) []history.Pair {
 }
 
 // understood writes a history, reads it, and judges it.
-func understood(t *testing.T, model string, pairs []history.Pair) (history.History, harness.Verdict) {
+func understood(t *testing.T, model string, pairs []history.Pair) (history.History, consistency.Verdict) {
 	t.Helper()
 	var text bytes.Buffer
 	if err := history.WriteJSONL(&text, history.History{Pairs: pairs}); err != nil {
@@ -102,7 +102,7 @@ func understood(t *testing.T, model string, pairs []history.Pair) (history.Histo
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := checkerOf(t, model).Check(harness.CheckOptions{VerdictOnly: true}.With(t.Context()), h)
+	v, err := checkerOf(t, model).Check(consistency.CheckOptions{VerdictOnly: true}.With(t.Context()), h)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, listing(pairs))
 	}

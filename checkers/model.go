@@ -18,8 +18,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Model is a datatype or a kind of transactions that a history can be checked against.
@@ -32,7 +33,7 @@ type Model struct {
 	Common bool
 	// Accepts returns nil if the history can be checked against this model, and otherwise an error that says why not.
 	Accepts func(history.History) error
-	Checker func(harness.Budget) harness.Checker
+	Checker func(consistency.Budget) consistency.Checker
 	// Unchecked says which parts of a history file the checker does not cover, in one note each. It may be nil.
 	Unchecked func(history.History) []string
 }
@@ -42,7 +43,7 @@ type Term struct{ Name, Means string }
 
 // ByName returns the model with this name.
 func ByName(models []Model, name string) (Model, error) {
-	return harness.Find("model", name, models, func(m Model) string { return m.Name })
+	return prose.Find("model", name, models, func(m Model) string { return m.Name })
 }
 
 // Guess returns the first model that accepts the history, and the reason in a few words.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"github.com/capsize-dev/capsize/checkers/isolation"
-	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,7 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/isolation"
+	"github.com/capsize-dev/capsize/checkers/linearizable"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -53,7 +53,7 @@ func TestMuseum(t *testing.T) {
 	}
 }
 
-func exhibit(t *testing.T, file string) harness.Verdict {
+func exhibit(t *testing.T, file string) consistency.Verdict {
 	archive, err := txtar.ParseFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +81,7 @@ func exhibit(t *testing.T, file string) harness.Verdict {
 	return v
 }
 
-func describe(v harness.Verdict, err error) string {
+func describe(v consistency.Verdict, err error) string {
 	if err != nil {
 		return "error: " + err.Error() + "\n"
 	}

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -21,16 +23,16 @@ func TestALongHistoryIsSearchedOnlyForNeededGuarantees(t *testing.T) {
 	add(history.Pair{Process: 1, F: "read", Output: int64(59_998)})
 	add(history.Pair{Process: 1, F: "read", Output: int64(59_999)})
 
-	unasked := harness.Judge(t.Context(), harness.Recorded{History: h}, workloads.Register().Checker, harness.Budget{})
+	unasked := harness.Judge(t.Context(), harness.Recorded{History: h}, workloads.Register().Checker, consistency.Budget{})
 	check := unasked.Checks[0]
-	if unasked.Verdict != harness.Invalid || check.Weaker[harness.Sequential] != harness.Unknown ||
-		!strings.Contains(check.WhyUnknown[harness.Sequential], "--require sequential") {
+	if unasked.Verdict != consistency.Invalid || check.Weaker[consistency.Sequential] != consistency.Unknown ||
+		!strings.Contains(check.WhyUnknown[consistency.Sequential], "--require sequential") {
 		t.Errorf("without a promise, the verdict is %s: %v, %v", unasked.Verdict, check.Weaker, check.WhyUnknown)
 	}
 
-	info := harness.RunInfo{Promises: []harness.Guarantee{harness.Sequential}}
-	asked := harness.Judge(t.Context(), harness.Recorded{Info: info, History: h}, workloads.Register().Checker, harness.Budget{})
-	if asked.Verdict != harness.Allowed || asked.Checks[0].Weaker[harness.Sequential] != harness.Valid {
+	info := record.RunInfo{Promises: []consistency.Guarantee{consistency.Sequential}}
+	asked := harness.Judge(t.Context(), harness.Recorded{Info: info, History: h}, workloads.Register().Checker, consistency.Budget{})
+	if asked.Verdict != consistency.Allowed || asked.Checks[0].Weaker[consistency.Sequential] != consistency.Valid {
 		t.Errorf("with a promise, the verdict is %s: %s", asked.Verdict, asked.Reason)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -80,7 +81,7 @@ var recorders = map[string]func(op *timedOp, fields string) string{
 	},
 }
 
-func judgeFile(t *testing.T, model, text string, required ...harness.Guarantee) harness.Results {
+func judgeFile(t *testing.T, model, text string, required ...consistency.Guarantee) harness.Results {
 	t.Helper()
 	h, _, err := history.Read(strings.NewReader(text), "h", history.ReadOptions{})
 	if err != nil {
@@ -89,10 +90,10 @@ func judgeFile(t *testing.T, model, text string, required ...harness.Guarantee) 
 	rec := harness.Recorded{History: h}
 	if len(required) > 0 {
 		rec.Info.Require.Guarantees = required
-		rec.Info.Promises = []harness.Guarantee{harness.Nothing}
+		rec.Info.Promises = []consistency.Guarantee{consistency.Nothing}
 	}
 
-	res := harness.Judge(t.Context(), rec, checkerOf(t, model), harness.Budget{})
+	res := harness.Judge(t.Context(), rec, checkerOf(t, model), consistency.Budget{})
 	for _, f := range res.Findings {
 		for _, op := range f.Ops {
 			if p := h.Find(op.Index); p == nil || p.Process != op.Process || p.F != op.F {
@@ -121,12 +122,12 @@ func TestJoinedLogsKeepOnlyTheRecordedOrder(t *testing.T) {
 				}
 				for seed := range uint64(40) {
 					ops := linearizableOps(rand.New(rand.NewPCG(seed, 1)))
-					if res := judgeFile(t, model, file(ops)); res.Verdict != harness.Valid {
+					if res := judgeFile(t, model, file(ops)); res.Verdict != consistency.Valid {
 						t.Fatalf("a correct system is %s: %s\n%s", res.Verdict, res.Reason, file(ops))
 					}
 
 					ops[len(ops)-1].seen = nil // a read that misses the first write of its own process
-					if res := judgeFile(t, model, file(ops)); res.Verdict != harness.Invalid {
+					if res := judgeFile(t, model, file(ops)); res.Verdict != consistency.Invalid {
 						t.Fatalf("a missed own write is %s: %s\n%s", res.Verdict, res.Reason, file(ops))
 					}
 				}
@@ -143,25 +144,25 @@ func TestVerdictsWithoutRealTime(t *testing.T) {
 	)
 	for _, c := range []struct {
 		model, ops string
-		required   []harness.Guarantee
-		want       harness.Validity
+		required   []consistency.Guarantee
+		want       consistency.Validity
 	}{
-		{"register", late, nil, harness.Valid},
-		{"register", "1 read 1; 1 read 2; 0 write 1; 0 write 2", nil, harness.Valid},
-		{"register", late, []harness.Guarantee{harness.Sequential, harness.MonotonicReads}, harness.Valid},
-		{"register", late, []harness.Guarantee{harness.Linearizable}, harness.Unknown},
-		{"register", late, []harness.Guarantee{harness.Durable}, harness.Unknown},
-		{"register", backwards, nil, harness.Invalid},
-		{"register", backwards, []harness.Guarantee{harness.Sequential}, harness.Invalid},
-		{"register", backwards, []harness.Guarantee{harness.Linearizable}, harness.Invalid},
-		{"register", writes + "1 read 7", nil, harness.Invalid},
-		{"register", "0 write 1; 1 read 1", []harness.Guarantee{harness.ReadYourWrites}, harness.Unknown},
-		{"set", "0 add 1; 1 read [1] final; 0 add 2; 0 read [1,2] final", []harness.Guarantee{harness.Converges}, harness.Invalid},
-		{"set", "1 read [1,2] final; 0 add 1; 0 add 2; 0 read [1,2] final", []harness.Guarantee{harness.Converges}, harness.Valid},
-		{"set", "1 read [1] final; 0 add 1; 0 add 2; 0 read [1] final", []harness.Guarantee{harness.Durable}, harness.Invalid},
-		{"lock", "0 acquire true; 0 release true; 1 acquire true; 1 release true", nil, harness.Valid},
-		{"unique-ids", "0 generate 1; 0 generate 2; 1 generate 3", nil, harness.Valid},
-		{"unique-ids", "0 generate 1; 0 generate 2; 1 generate 1", nil, harness.Invalid},
+		{"register", late, nil, consistency.Valid},
+		{"register", "1 read 1; 1 read 2; 0 write 1; 0 write 2", nil, consistency.Valid},
+		{"register", late, []consistency.Guarantee{consistency.Sequential, consistency.MonotonicReads}, consistency.Valid},
+		{"register", late, []consistency.Guarantee{consistency.Linearizable}, consistency.Unknown},
+		{"register", late, []consistency.Guarantee{consistency.Durable}, consistency.Unknown},
+		{"register", backwards, nil, consistency.Invalid},
+		{"register", backwards, []consistency.Guarantee{consistency.Sequential}, consistency.Invalid},
+		{"register", backwards, []consistency.Guarantee{consistency.Linearizable}, consistency.Invalid},
+		{"register", writes + "1 read 7", nil, consistency.Invalid},
+		{"register", "0 write 1; 1 read 1", []consistency.Guarantee{consistency.ReadYourWrites}, consistency.Unknown},
+		{"set", "0 add 1; 1 read [1] final; 0 add 2; 0 read [1,2] final", []consistency.Guarantee{consistency.Converges}, consistency.Invalid},
+		{"set", "1 read [1,2] final; 0 add 1; 0 add 2; 0 read [1,2] final", []consistency.Guarantee{consistency.Converges}, consistency.Valid},
+		{"set", "1 read [1] final; 0 add 1; 0 add 2; 0 read [1] final", []consistency.Guarantee{consistency.Durable}, consistency.Invalid},
+		{"lock", "0 acquire true; 0 release true; 1 acquire true; 1 release true", nil, consistency.Valid},
+		{"unique-ids", "0 generate 1; 0 generate 2; 1 generate 3", nil, consistency.Valid},
+		{"unique-ids", "0 generate 1; 0 generate 2; 1 generate 1", nil, consistency.Invalid},
 	} {
 		var text strings.Builder
 		for op := range strings.SplitSeq(c.ops, "; ") {

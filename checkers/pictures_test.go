@@ -8,7 +8,11 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/report/figure"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -26,11 +30,11 @@ func TestPictures(t *testing.T) {
 			t.Fatal(err)
 		}
 		model, recorded := strings.TrimSpace(string(archive.Files[0].Data)), string(archive.Files[1].Data)
-		res := harness.Judge(t.Context(), harness.Recorded{History: parseHistory(t, recorded)}, checkerOf(t, model), harness.Budget{})
+		res := harness.Judge(t.Context(), harness.Recorded{History: parseHistory(t, recorded)}, checkerOf(t, model), consistency.Budget{})
 		for _, f := range res.Findings {
-			res.Findings = []harness.Finding{f}
+			res.Findings = []record.Finding{f}
 			var text strings.Builder
-			if err := report.Text(&text, report.Input{Results: res}, report.TextOptions{}); err != nil {
+			if err := runreport.Text(&text, figure.Input{Results: res}, layout.TextOptions{}); err != nil {
 				t.Fatal(err)
 			}
 			if !strings.Contains(text.String(), "didn't see") {

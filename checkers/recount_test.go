@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -83,7 +83,7 @@ func TestAWrongAnswerIsToldBeforeTheVerdict(t *testing.T) {
 	} {
 		for _, read := range []string{"1", "nil"} {
 			told := false
-			ctx := harness.CheckOptions{Found: func() { told = true }}.With(t.Context())
+			ctx := consistency.CheckOptions{Found: func() { told = true }}.With(t.Context())
 			h := parseHistory(t, fmt.Sprintf(text, read))
 			checkWith(t, ctx, checkerOf(t, model), h.Pairs).Power(ctx, h) // what is planted was not found in the history
 			if told != (read == "nil") {

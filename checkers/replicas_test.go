@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -15,7 +15,7 @@ import (
 // it has all guarantees but linearizable, and those that it is told to break.
 type replicas struct {
 	dice
-	breaks    []harness.Guarantee
+	breaks    []consistency.Guarantee
 	revisions bool // operations return their position in the order of the writes
 }
 
@@ -59,10 +59,10 @@ func (r replicas) run(rng *rand.Rand) []history.Pair {
 		s.at, open = -1, open-1
 		if p.F == "read" {
 			oldest := 0
-			if !slices.Contains(r.breaks, harness.ReadYourWrites) {
+			if !slices.Contains(r.breaks, consistency.ReadYourWrites) {
 				oldest = s.wrote
 			}
-			if !slices.Contains(r.breaks, harness.MonotonicReads) {
+			if !slices.Contains(r.breaks, consistency.MonotonicReads) {
 				oldest = max(oldest, s.read)
 			}
 			s.read = oldest + rng.IntN(newest-oldest+1)
@@ -79,14 +79,14 @@ func (r replicas) run(rng *rand.Rand) []history.Pair {
 		if !fits {
 			s.read = newest // what made it fail was there
 		}
-		if fits && (!refused || slices.Contains(r.breaks, harness.DefiniteErrors)) {
+		if fits && (!refused || slices.Contains(r.breaks, consistency.DefiniteErrors)) {
 			states = append(states, next)
 			s.wrote = newest + 1
 		}
 		complete(p, len(states)-1)
 	}
 	last := len(states) - 1
-	if slices.Contains(r.breaks, harness.Durable) {
+	if slices.Contains(r.breaks, consistency.Durable) {
 		last /= 2
 	}
 	for process := range 3 {
@@ -115,12 +115,12 @@ func TestEachGuaranteeIsJudgedAlone(t *testing.T) {
 	models := []string{"register", "cas-register", "register with delete", "cas-register with delete", "append", "set", "counter"}
 	for _, model := range testtier.QuickSample(4, models) {
 		model, deletes := strings.CutSuffix(model, " with delete")
-		for _, breaks := range [][]harness.Guarantee{
-			nil, {harness.ReadYourWrites}, {harness.MonotonicReads}, {harness.ReadYourWrites, harness.MonotonicReads},
-			{harness.Durable}, {harness.DefiniteErrors}, {harness.Durable, harness.ReadYourWrites},
+		for _, breaks := range [][]consistency.Guarantee{
+			nil, {consistency.ReadYourWrites}, {consistency.MonotonicReads}, {consistency.ReadYourWrites, consistency.MonotonicReads},
+			{consistency.Durable}, {consistency.DefiniteErrors}, {consistency.Durable, consistency.ReadYourWrites},
 		} {
 			r := replicas{dice: dice{model: model, processes: 4, fails: 15, deletes: deletes}, breaks: breaks}
-			rng, found := rand.New(rand.NewPCG(7, 7)), map[harness.Guarantee]int{}
+			rng, found := rand.New(rand.NewPCG(7, 7)), map[consistency.Guarantee]int{}
 			histories, longest := 100, 50
 			if model == "counter" {
 				histories, longest = 30, 15 // without a fast algorithm
@@ -129,24 +129,24 @@ func TestEachGuaranteeIsJudgedAlone(t *testing.T) {
 				r.ops, r.revisions = 5+rng.IntN(longest), i%2 == 0
 				pairs := r.run(rng)
 				v := check(t, checkerOf(t, model), pairs)
-				if v.Validity != harness.Invalid {
+				if v.Validity != consistency.Invalid {
 					continue
 				}
-				found[harness.Linearizable]++
+				found[consistency.Linearizable]++
 				for _, g := range weakerGuarantees {
-					broken := slices.Contains(breaks, g) || g == harness.Sequential &&
-						(slices.Contains(breaks, harness.ReadYourWrites) || slices.Contains(breaks, harness.MonotonicReads))
-					if v.Weaker[g] == harness.Invalid {
+					broken := slices.Contains(breaks, g) || g == consistency.Sequential &&
+						(slices.Contains(breaks, consistency.ReadYourWrites) || slices.Contains(breaks, consistency.MonotonicReads))
+					if v.Weaker[g] == consistency.Invalid {
 						found[g]++
 					}
-					if v.Weaker[g] == harness.Invalid && !broken || v.Weaker[g] == harness.Unknown && model != "counter" {
+					if v.Weaker[g] == consistency.Invalid && !broken || v.Weaker[g] == consistency.Unknown && model != "counter" {
 						t.Fatalf("%s that breaks %q: %s is %s: %+v\n%s", model, breaks, g, v.Weaker[g], v.Anomalies, show(pairs))
 					}
 				}
 				proves(t, checkerOf(t, model), v)
 			}
-			for _, g := range append(slices.Clone(breaks), harness.Linearizable) {
-				if found[g] < histories/10 && (model != "counter" || g == harness.Linearizable) {
+			for _, g := range append(slices.Clone(breaks), consistency.Linearizable) {
+				if found[g] < histories/10 && (model != "counter" || g == consistency.Linearizable) {
 					t.Errorf("%s that breaks %q: %s was found broken %d times", model, breaks, g, found[g])
 				}
 			}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -17,9 +17,9 @@ func TestRoutedReadsSayNothingAboutAReplica(t *testing.T) {
 			{Index: 4, End: 5, Process: 1, Node: "n2", F: "read", Output: reads[1], Outcome: history.OK, Final: true},
 		}}
 
-		validities := map[harness.Validity]bool{}
+		validities := map[consistency.Validity]bool{}
 		for _, h := range []history.History{direct, direct.WithRouting()} {
-			v := check(t, harness.Convergence(checkerOf(t, "set")), h.Pairs)
+			v := check(t, consistency.Convergence(checkerOf(t, "set")), h.Pairs)
 			validities[v.Validity] = true
 			text := v.Reason
 			for _, a := range v.Anomalies {

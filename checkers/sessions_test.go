@@ -11,7 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/isolation"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -179,13 +179,13 @@ func TestSequentialAgainstBruteForce(t *testing.T) {
 					swapReads(rng, pairs)
 				}
 				v := check(t, c, pairs)
-				if v.Validity != harness.Invalid {
+				if v.Validity != consistency.Invalid {
 					continue
 				}
 
-				want := map[bool]harness.Validity{true: harness.Valid, false: harness.Invalid}[bruteSequential(d.model, pairs)]
-				at := slices.IndexFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Breaks(harness.Sequential) })
-				if got := v.Weaker[harness.Sequential]; got != want || (at >= 0) != (want == harness.Invalid) {
+				want := map[bool]consistency.Validity{true: consistency.Valid, false: consistency.Invalid}[bruteSequential(d.model, pairs)]
+				at := slices.IndexFunc(v.Anomalies, func(a consistency.Anomaly) bool { return a.Breaks(consistency.Sequential) })
+				if got := v.Weaker[consistency.Sequential]; got != want || (at >= 0) != (want == consistency.Invalid) {
 					t.Fatalf("sequential is %s, by brute force %s: %+v\n%s", got, want, v.Anomalies, show(pairs))
 				}
 				if at < 0 {
@@ -224,17 +224,17 @@ func TestSequentialOfManyKeys(t *testing.T) {
 	for _, d := range []dice{{model: "cas-register"}, {model: "cas-register", values: 5}, {model: "counter"}} {
 		d.ops, d.processes, d.pending, d.fails = 3000, 5, 1, 1
 		v := check(t, checkerOf(t, d.model), lagging{dice: d, keys: 50, shared: true}.run(rand.New(rand.NewPCG(1, 1))))
-		if v.Validity != harness.Invalid || v.Weaker[harness.Sequential] != harness.Valid {
-			t.Errorf("%+v: linearizable is %s, sequential %s", d, v.Validity, v.Weaker[harness.Sequential])
+		if v.Validity != consistency.Invalid || v.Weaker[consistency.Sequential] != consistency.Valid {
+			t.Errorf("%+v: linearizable is %s, sequential %s", d, v.Validity, v.Weaker[consistency.Sequential])
 		}
 	}
 }
 
 // The initial value is recorded as a write of another process, but no order may put it later.
 func TestInitialValueComesFirst(t *testing.T) {
-	for reader, want := range []harness.Validity{harness.Invalid, harness.Valid} {
+	for reader, want := range []consistency.Validity{consistency.Invalid, consistency.Valid} {
 		h := parseHistory(t, fmt.Sprintf("0 invoke write @x 1\n0 ok write @x\n%d invoke read @x\n%[1]d ok read @x 0", reader))
-		judge := func(c harness.Checker, pairs []history.Pair) harness.Verdict {
+		judge := func(c consistency.Checker, pairs []history.Pair) consistency.Verdict {
 			begun, err := checkers.WithInitial(history.History{Pairs: pairs, Lines: h.Lines}, int64(0))
 			if err != nil {
 				t.Fatal(err)
@@ -247,10 +247,10 @@ func TestInitialValueComesFirst(t *testing.T) {
 		}
 
 		register := checkerOf(t, "register")
-		for name, got := range map[string]harness.Validity{
-			"sequential":          judge(register, h.Pairs).Weaker[harness.Sequential],
-			"causal":              judge(harness.Causality(register), h.Pairs).Validity,
-			"causal transactions": judge(isolation.RWRegister(), asTransactions(h.Pairs)).Weaker[harness.Causal],
+		for name, got := range map[string]consistency.Validity{
+			"sequential":          judge(register, h.Pairs).Weaker[consistency.Sequential],
+			"causal":              judge(consistency.Causality(register), h.Pairs).Validity,
+			"causal transactions": judge(isolation.RWRegister(), asTransactions(h.Pairs)).Weaker[consistency.Causal],
 		} {
 			if got != want {
 				t.Errorf("process %d reads the initial value after process 0's write: %s is %s", reader, name, got)
@@ -269,15 +269,15 @@ func TestSequentialOfLongHistories(t *testing.T) {
 				d := dice{model: model, ops: 5000, processes: clients, pending: 2, fails: 3}
 				l := lagging{dice: d, keys: 5, lifetime: 150, shared: true}
 				v := check(t, checkerOf(t, model), l.run(rand.New(rand.NewPCG(5, 5))))
-				if v.Validity != harness.Invalid || v.Weaker[harness.Sequential] != harness.Valid {
-					t.Errorf("replicas that lag as a whole: linearizable is %s, sequential %s", v.Validity, v.Weaker[harness.Sequential])
+				if v.Validity != consistency.Invalid || v.Weaker[consistency.Sequential] != consistency.Valid {
+					t.Errorf("replicas that lag as a whole: linearizable is %s, sequential %s", v.Validity, v.Weaker[consistency.Sequential])
 				}
 
 				l.shared = false
 				v = check(t, checkerOf(t, model), l.run(rand.New(rand.NewPCG(5, 5))))
-				at := slices.IndexFunc(v.Anomalies, func(a harness.Anomaly) bool { return a.Breaks(harness.Sequential) })
+				at := slices.IndexFunc(v.Anomalies, func(a consistency.Anomaly) bool { return a.Breaks(consistency.Sequential) })
 				if at < 0 || v.Anomalies[at].Key != "" || len(v.Anomalies[at].Witness) > 20 {
-					t.Errorf("keys that lag by themselves: sequential is %s: %+v", v.Weaker[harness.Sequential], v.Anomalies)
+					t.Errorf("keys that lag by themselves: sequential is %s: %+v", v.Weaker[consistency.Sequential], v.Anomalies)
 				}
 			})
 		}
@@ -315,7 +315,7 @@ func TestSequentialIgnoresRealTime(t *testing.T) {
 		1 ok write
 		1 invoke read
 		1 ok read 1`).Pairs)
-	if v.Weaker[harness.Sequential] != harness.Valid || v.Weaker[harness.ReadYourWrites] != harness.Invalid {
+	if v.Weaker[consistency.Sequential] != consistency.Valid || v.Weaker[consistency.ReadYourWrites] != consistency.Invalid {
 		t.Errorf("%v", v.Weaker)
 	}
 	proves(t, checkerOf(t, "register"), v)
@@ -337,13 +337,13 @@ func asTransactions(pairs []history.Pair) []history.Pair {
 
 // TestCausalAgreesWithTransactions compares two independent checkers. That of transactions is tested against the axioms.
 func TestCausalAgreesWithTransactions(t *testing.T) {
-	causal := harness.Causality(checkerOf(t, "register"))
+	causal := consistency.Causality(checkerOf(t, "register"))
 	isCausal := func(pairs []history.Pair) bool {
 		v := check(t, isolation.RWRegister(), asTransactions(pairs))
-		return v.Validity != harness.Invalid || v.Weaker[harness.Causal] == harness.Valid
+		return v.Validity != consistency.Invalid || v.Weaker[consistency.Causal] == consistency.Valid
 	}
 
-	rng, seen := rand.New(rand.NewPCG(9, 9)), map[harness.Validity]int{}
+	rng, seen := rand.New(rand.NewPCG(9, 9)), map[consistency.Validity]int{}
 	for n := range 600 {
 		d := dice{model: "register", ops: 10 + n%20, processes: 2 + n%3, pending: 10 * (n % 3 / 2), fails: 10 * (n % 2)}
 		pairs := lagging{dice: d, keys: 2}.run(rng)
@@ -352,14 +352,14 @@ func TestCausalAgreesWithTransactions(t *testing.T) {
 		}
 		v := check(t, causal, pairs)
 		seen[v.Validity]++
-		if want := isCausal(pairs); want == (v.Validity == harness.Invalid) {
+		if want := isCausal(pairs); want == (v.Validity == consistency.Invalid) {
 			t.Fatalf("%s: %s; as transactions causal: %t\n%s", v.Validity, v.Reason, want, show(pairs))
 		}
-		if v.Validity == harness.Invalid && isCausal(v.Anomalies[0].Witness) {
+		if v.Validity == consistency.Invalid && isCausal(v.Anomalies[0].Witness) {
 			t.Fatalf("the counterexample is causal\n%s\nof\n%s", show(v.Anomalies[0].Witness), show(pairs))
 		}
 	}
-	if seen[harness.Valid] < 100 || seen[harness.Invalid] < 100 || seen[harness.Unknown] > 10 {
+	if seen[consistency.Valid] < 100 || seen[consistency.Invalid] < 100 || seen[consistency.Unknown] > 10 {
 		t.Errorf("too few of a kind: %v", seen)
 	}
 }
@@ -402,20 +402,20 @@ func TestCausal(t *testing.T) {
 	`
 	for _, c := range []struct {
 		name, history string
-		want          harness.Validity
+		want          consistency.Validity
 		says          string
 	}{
-		{"a reply with its post", reply + "1", harness.Valid, "causally consistent"},
-		{"a reply without its post", reply + "nil", harness.Invalid, "Process 2's read on key post missed process 0's write of 1"},
-		{"causal, but not sequential", missEachOther, harness.Valid, ""},
-		{"repeated values in a sequential history", repeated, harness.Valid, ""},
-		{"repeated values in another history", repeated + missEachOther, harness.Unknown, "a value was written more than once"},
-		{"repeated values beside a violation", repeated + reply + "nil", harness.Invalid, "missed"},
-		{"a refusal that a write explains", missEachOther + refused + "1 invoke write @c 2\n1 ok write @c", harness.Valid, ""},
-		{"a refusal that no write explains", missEachOther + refused, harness.Unknown, "no write that could have caused the mismatch"},
-		{"only writes", "0 invoke write 1\n0 ok write", harness.Unknown, "no read succeeded"},
+		{"a reply with its post", reply + "1", consistency.Valid, "causally consistent"},
+		{"a reply without its post", reply + "nil", consistency.Invalid, "Process 2's read on key post missed process 0's write of 1"},
+		{"causal, but not sequential", missEachOther, consistency.Valid, ""},
+		{"repeated values in a sequential history", repeated, consistency.Valid, ""},
+		{"repeated values in another history", repeated + missEachOther, consistency.Unknown, "a value was written more than once"},
+		{"repeated values beside a violation", repeated + reply + "nil", consistency.Invalid, "missed"},
+		{"a refusal that a write explains", missEachOther + refused + "1 invoke write @c 2\n1 ok write @c", consistency.Valid, ""},
+		{"a refusal that no write explains", missEachOther + refused, consistency.Unknown, "no write that could have caused the mismatch"},
+		{"only writes", "0 invoke write 1\n0 ok write", consistency.Unknown, "no read succeeded"},
 	} {
-		v := check(t, harness.Causality(checkerOf(t, "cas-register")), parseHistory(t, c.history).Pairs)
+		v := check(t, consistency.Causality(checkerOf(t, "cas-register")), parseHistory(t, c.history).Pairs)
 		said := v.Reason
 		if len(v.Anomalies) > 0 {
 			said = v.Anomalies[0].Explanation

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -20,8 +20,8 @@ func TestShrinksLateMistakes(t *testing.T) {
 				t.Parallel()
 				pairs := dice{model: model, ops: 6000, processes: 5, values: 5, complete: true}.roll(rand.New(rand.NewPCG(9, 9)))
 				misread(t, pairs, late)
-				v := checkWith(t, harness.CheckOptions{VerdictOnly: true}.With(t.Context()), checkerOf(t, model), pairs)
-				if v.Validity != harness.Invalid {
+				v := checkWith(t, consistency.CheckOptions{VerdictOnly: true}.With(t.Context()), checkerOf(t, model), pairs)
+				if v.Validity != consistency.Invalid {
 					t.Fatalf("%s: %s", v.Validity, v.Reason)
 				}
 				a := v.Anomalies[0]
@@ -68,7 +68,7 @@ func TestShrinksOneLie(t *testing.T) {
 			read := func(p history.Pair) bool { return p.F == "read" && p.Outcome == history.OK }
 			at, old := slices.IndexFunc(pairs[60:], read)+60, slices.IndexFunc(pairs[10:], read)+10
 			pairs[at].Output = pairs[old].Output
-			for _, a := range checkWith(t, harness.CheckOptions{VerdictOnly: true}.With(t.Context()), checkerOf(t, model), pairs).Anomalies {
+			for _, a := range checkWith(t, consistency.CheckOptions{VerdictOnly: true}.With(t.Context()), checkerOf(t, model), pairs).Anomalies {
 				found++
 				if len(a.Witness) > 8 || brute(model, a.Witness) {
 					t.Fatalf("%s: %s with %d operations\n%s", model, a.Name, len(a.Witness), show(a.Witness))

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // weakerGuarantees are those that follow from linearizable.
-var weakerGuarantees = []harness.Guarantee{
-	harness.Sequential, harness.LinearizableWrites, harness.ReadYourWrites, harness.MonotonicReads, harness.Durable,
-	harness.DefiniteErrors,
+var weakerGuarantees = []consistency.Guarantee{
+	consistency.Sequential, consistency.LinearizableWrites, consistency.ReadYourWrites, consistency.MonotonicReads, consistency.Durable,
+	consistency.DefiniteErrors,
 }
 
 // TestWeakerGuarantees: lines of a history are 10 ms apart. All guarantees but the broken ones are valid, except that
@@ -28,7 +28,7 @@ func TestWeakerGuarantees(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, model, history, summary string
-		broken                        []harness.Guarantee
+		broken                        []consistency.Guarantee
 	}{
 		{
 			"another client reads the old value", "register", `
@@ -48,7 +48,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				0 invoke read
 				0 ok read 1`,
-			"1 of 1 read was stale, by up to 10 ms", []harness.Guarantee{harness.Sequential, harness.ReadYourWrites},
+			"1 of 1 read was stale, by up to 10 ms", []consistency.Guarantee{consistency.Sequential, consistency.ReadYourWrites},
 		},
 		{
 			"a client reads the new value and then the old one", "register", `
@@ -60,7 +60,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				1 ok read 2
 				1 invoke read
 				1 ok read 1`,
-			"1 of 2 reads was stale, by up to 30 ms", []harness.Guarantee{harness.Sequential, harness.MonotonicReads},
+			"1 of 2 reads was stale, by up to 30 ms", []consistency.Guarantee{consistency.Sequential, consistency.MonotonicReads},
 		},
 		{
 			"two clients see two writes in different orders", "register", `
@@ -76,7 +76,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				3 ok read 1
 				0 ok write
 				1 ok write`,
-			"at least 1 of 4 reads was stale", []harness.Guarantee{harness.Sequential},
+			"at least 1 of 4 reads was stale", []consistency.Guarantee{consistency.Sequential},
 		},
 		{
 			"a value that was never written", "register", `
@@ -85,7 +85,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 invoke read
 				0 ok read 9`,
 			"1 of 1 read returned a value that was never written",
-			[]harness.Guarantee{harness.Sequential, harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites},
+			[]consistency.Guarantee{consistency.Sequential, consistency.ReadYourWrites, consistency.MonotonicReads, consistency.LinearizableWrites},
 		},
 		{
 			"a write that had failed", "register", `
@@ -95,7 +95,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 fail write
 				1 invoke read
 				1 ok read 2`,
-			"1 of 1 failed write took effect", []harness.Guarantee{harness.DefiniteErrors},
+			"1 of 1 failed write took effect", []consistency.Guarantee{consistency.DefiniteErrors},
 		},
 		{
 			"the final reads show an older value", "register", `
@@ -105,7 +105,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				1 invoke read final
 				1 ok read 1 final`,
-			"1 of 2 acknowledged writes was lost", []harness.Guarantee{harness.Durable},
+			"1 of 2 acknowledged writes was lost", []consistency.Guarantee{consistency.Durable},
 		},
 		{
 			"the same, and an earlier write may have been lost before it was overwritten", "register", `
@@ -117,7 +117,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok write
 				1 invoke read final
 				1 ok read 2 final`,
-			"at least 1 of 3 acknowledged writes was lost", []harness.Guarantee{harness.Durable},
+			"at least 1 of 3 acknowledged writes was lost", []consistency.Guarantee{consistency.Durable},
 		},
 		{
 			"the final reads lack a value that was read, but never acknowledged", "register", `
@@ -141,7 +141,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok cas
 				2 invoke read final
 				2 ok read 3 final`,
-			"1 of 1 successful compare-and-set overwrote a newer value", []harness.Guarantee{harness.LinearizableWrites, harness.Durable},
+			"1 of 1 successful compare-and-set overwrote a newer value", []consistency.Guarantee{consistency.LinearizableWrites, consistency.Durable},
 		},
 		{
 			"a compare-and-set fails without a reason", "cas-register", `
@@ -171,7 +171,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok add
 				1 invoke read final
 				1 ok read 0 final`,
-			"an acknowledged increment is missing from the final count", []harness.Guarantee{harness.Durable},
+			"an acknowledged increment is missing from the final count", []consistency.Guarantee{consistency.Durable},
 		},
 		{
 			"a list that another client finds too short", "append", `
@@ -194,7 +194,7 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok append
 				1 ok append`,
 			"two reads returned states that cannot both belong to the history of one object",
-			[]harness.Guarantee{harness.LinearizableWrites, harness.Sequential},
+			[]consistency.Guarantee{consistency.LinearizableWrites, consistency.Sequential},
 		},
 		{
 			"an element that was added by the same client is missing", "set", `
@@ -204,20 +204,20 @@ func TestWeakerGuarantees(t *testing.T) {
 				0 ok read []
 				1 invoke read
 				1 ok read [1]`,
-			"1 of 2 reads was stale, by up to 10 ms", []harness.Guarantee{harness.ReadYourWrites, harness.Sequential},
+			"1 of 2 reads was stale, by up to 10 ms", []consistency.Guarantee{consistency.ReadYourWrites, consistency.Sequential},
 		},
 	} {
 		v := check(t, checkerOf(t, c.model), parseHistory(t, c.history).Pairs)
-		if v.Validity != harness.Invalid || v.Anomalies[0].Summary != c.summary {
+		if v.Validity != consistency.Invalid || v.Anomalies[0].Summary != c.summary {
 			t.Errorf("%s: %s: %+v", c.name, v.Validity, v.Anomalies)
 		}
 		for _, g := range weakerGuarantees {
-			want := harness.Valid
+			want := consistency.Valid
 			if slices.Contains(c.broken, g) {
-				want = harness.Invalid
+				want = consistency.Invalid
 			}
-			if g == harness.Durable && slices.Contains(staleAtEnd, c.name) {
-				want = harness.Unknown
+			if g == consistency.Durable && slices.Contains(staleAtEnd, c.name) {
+				want = consistency.Unknown
 			}
 			if v.Weaker[g] != want {
 				t.Errorf("%s: %s is %s; want %s", c.name, g, v.Weaker[g], want)
@@ -232,11 +232,11 @@ func TestOneStaleReadAmongMany(t *testing.T) {
 	pairs := load{ops: 20_000, clients: 20, keys: 1, pending: 1}.history().Pairs
 	readTwice(pairs)
 	v := check(t, checkerOf(t, "register"), pairs)
-	if v.Validity != harness.Invalid || len(v.Anomalies) != 1 || v.Anomalies[0].Count != 1 {
+	if v.Validity != consistency.Invalid || len(v.Anomalies) != 1 || v.Anomalies[0].Count != 1 {
 		t.Errorf("%s: %s, %d anomalies", v.Validity, v.Reason, len(v.Anomalies))
 	}
 	for _, g := range weakerGuarantees {
-		if v.Weaker[g] != harness.Valid {
+		if v.Weaker[g] != consistency.Valid {
 			t.Errorf("%s is %s", g, v.Weaker[g])
 		}
 	}
@@ -244,22 +244,22 @@ func TestOneStaleReadAmongMany(t *testing.T) {
 
 // proves requires that each guarantee that is broken has a finding, whose operations break it on their own, and that no
 // finding breaks another one.
-func proves(t *testing.T, c harness.Checker, v harness.Verdict) {
+func proves(t *testing.T, c consistency.Checker, v consistency.Verdict) {
 	t.Helper()
 	for _, g := range weakerGuarantees {
-		breaks := func(a harness.Anomaly) bool { return a.Breaks(g) }
+		breaks := func(a consistency.Anomaly) bool { return a.Breaks(g) }
 		at := slices.IndexFunc(v.Anomalies, breaks)
-		if (at >= 0) != (v.Weaker[g] == harness.Invalid) {
+		if (at >= 0) != (v.Weaker[g] == consistency.Invalid) {
 			t.Fatalf("%s is %s, and this breaks it: %t", g, v.Weaker[g], at >= 0)
 		}
 		if at < 0 {
 			continue
 		}
 		alone := check(t, c, v.Anomalies[at].Witness)
-		if v.Stats["model"] == "counter" && alone.Validity == harness.Invalid {
+		if v.Stats["model"] == "counter" && alone.Validity == consistency.Invalid {
 			continue // its sums include additions that are not shown, so that they break more or less than it does
 		}
-		if alone.Weaker[g] != harness.Invalid {
+		if alone.Weaker[g] != consistency.Invalid {
 			t.Fatalf("%s is broken, but by these operations alone it is %s\n%s", g, alone.Weaker[g], show(v.Anomalies[at].Witness))
 		}
 	}
@@ -291,7 +291,7 @@ func TestStaleness(t *testing.T) {
 }
 
 // oldest returns how old the oldest answer was.
-func oldest(v harness.Verdict) time.Duration {
+func oldest(v consistency.Verdict) time.Duration {
 	for _, a := range v.Anomalies {
 		if a.Name == linearizable.StaleRead {
 			return a.Staleness

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -40,7 +40,7 @@ func TestWitnessesStandAlone(t *testing.T) {
 		for _, a := range v.Anomalies {
 			for _, format := range []string{history.FormatJSONL, history.FormatEDN} {
 				witnesses++
-				if again := check(t, c, exported(t, a.Witness, format)); again.Validity != harness.Invalid {
+				if again := check(t, c, exported(t, a.Witness, format)); again.Validity != consistency.Invalid {
 					t.Errorf("%s: the witness of %s alone, as %s, is %s: %s", file, a.Name, format, again.Validity, again.Reason)
 				}
 			}

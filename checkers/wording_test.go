@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 func TestIndeterminateDequeuesExplainLowPower(t *testing.T) {
@@ -17,7 +17,7 @@ func TestIndeterminateDequeuesExplainLowPower(t *testing.T) {
 	} {
 		h := parseHistory(t, text)
 		power := check(t, checkerOf(t, "unordered-queue"), h.Pairs).Power(t.Context(), h)
-		if got := power.Advice[harness.LostWrite]; got != want {
+		if got := power.Advice[consistency.LostWrite]; got != want {
 			t.Errorf("with power %v: got %q, want %q", power.Noticed, got, want)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 )
 
 // Wait returns true after d, and false when ctx ends first.

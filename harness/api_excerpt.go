@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // lineBytes is how much of a line an event quotes at most.

@@ -32,16 +32,6 @@ const triggerHint = `expected an offset such as "300ms after" or "2ms before", f
 	`"n2 leads", "kill:one starts", "kill:one ends", "fault starts", "fault ends", "node renames", "n2 syncs .wal", ` +
 	`"node logs sending snapshot" or "node reaches a rare site"`
 
-// Moment is the old name of [Trigger].
-//
-// Deprecated: use [Trigger].
-type Moment = Trigger
-
-// ParseMoment is the old name of [ParseTrigger].
-//
-// Deprecated: use [ParseTrigger].
-func ParseMoment(text string) (Trigger, error) { return ParseTrigger(text) }
-
 // ParseTrigger reads what [Trigger.String] returns.
 func ParseTrigger(text string) (Trigger, error) {
 	amount, event, after := strings.Cut(text, " after ")

@@ -6,8 +6,9 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // Call is a call that a worker is to make.
@@ -145,12 +146,12 @@ func (w Workload) CheckClients(clients, nodes int) error {
 // Checks reports whether the workload can show that a system breaks a guarantee.
 func (w Workload) Checks(g Guarantee) bool {
 	if g == Converges {
-		return Convergence(w.Checker) != nil
+		return consistency.Convergence(w.Checker) != nil
 	}
 	if g == DetectsDamage {
 		return w.Checker != nil
 	}
-	if g == Causal && Causality(w.Checker) != nil {
+	if g == Causal && consistency.Causality(w.Checker) != nil {
 		return true
 	}
 	return g == Nothing || facts.IsOperational(g) || w.Checker != nil && w.Checker.Guarantee().Includes(g)

@@ -29,12 +29,11 @@
 // # Related packages
 //
 //   - [consistency] defines checkers and the guarantees that they check.
-//   - [record] defines the parts of the files that a run stores. This package has aliases for the names of both.
-//   - harness/report renders a verdict for the terminal, and as HTML, Markdown and JUnit.
-//   - harness/history defines recorded operations and the file formats for histories, and harness/store manages run directories.
-//   - harness/plans converts plan files to tests, and harness/nights schedules the tests of a nightly run.
-//   - harness/gen provides the generators that workloads are built from, and harness/advice the errors that say what to do next.
-//   - harness/virtualtime runs a test in deterministic simulation, where a seed reproduces a run exactly.
+//   - [record] defines the parts of the files that a run stores. This package has aliases for the names that a target,
+//     a fault or a checker needs from both.
+//   - harness/history defines recorded operations and the file formats for histories.
+//   - harness/plans converts plan files to tests.
+//   - harness/gen provides the generators that workloads are built from.
 //   - harness/harnesstest runs tests from `go test`, and provides conformance tests for targets, faults and checkers.
 //
 // # Executing a run
@@ -51,7 +50,7 @@
 //     final reads are repeated until all nodes agree (run_finalreads.go).
 //  5. Verdict. [Open] reads the files back, and [Judge] computes the [Results], which are written to results.json (run_finish.go).
 //
-// The verdict depends only on those files, so `capsize check` can recheck a run later. Package harness/internal/judge describes its stages.
+// The verdict depends only on those files, so `capsize check` can recheck a run later. Package internal/judge describes its stages.
 //
 // # Deadlines after the load
 //

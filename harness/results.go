@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -41,14 +41,14 @@ func ReadResults(folder store.Folder) (Results, error) {
 // In results.json, the verdict is valid, allowed, invalid, unknown or error. The verdict allowed means that no finding breaks a promise
 // or a requirement. Checks has the verdict of each checker, and Coverage has each condition of a valid verdict, met or not.
 type Results struct {
-	Schema   string   `json:"schema"`
-	Run      string   `json:"run"` // the run's folder name, or the file that was checked
-	Target   string   `json:"target"`
-	Options  Options  `json:"options,omitempty"` // those in Target
-	Workload string   `json:"workload"`
-	Seed     uint64   `json:"seed"`
-	Verdict  Validity `json:"verdict"`
-	Reason   string   `json:"reason"` // one sentence
+	Schema   string         `json:"schema"`
+	Run      string         `json:"run"` // the run's folder name, or the file that was checked
+	Target   string         `json:"target"`
+	Options  record.Options `json:"options,omitempty"` // those in Target
+	Workload string         `json:"workload"`
+	Seed     uint64         `json:"seed"`
+	Verdict  Validity       `json:"verdict"`
+	Reason   string         `json:"reason"` // one sentence
 	// Inconclusive says which coverage rule the run did not meet, if Reason says no more than that the run is inconclusive. With the
 	// verdict Allowed, it says why the run is inconclusive apart from its findings.
 	Inconclusive string `json:"inconclusive,omitempty"`
@@ -59,7 +59,7 @@ type Results struct {
 	Require    Needs       `json:"require,omitzero"`
 	Missed     []string    `json:"missed,omitempty"` // the required figures that were not reached, such as recovery=5s
 	// LeftOut has the operations of the workload that the run did not use. The verdict says nothing about them.
-	LeftOut Omissions `json:"left_out,omitempty"`
+	LeftOut record.Omissions `json:"left_out,omitempty"`
 	// NeverInjected has the faults that were scheduled only after the time limit, and the standard faults that the host does not
 	// support. The verdict says nothing about them.
 	NeverInjected []string `json:"never_injected,omitempty"`
@@ -67,28 +67,28 @@ type Results struct {
 	Vacuous     bool `json:"vacuous"`
 	Interrupted bool `json:"interrupted"`
 	// Unfinished is true if the run is still going on, or if its process was killed.
-	Unfinished bool      `json:"unfinished,omitempty"`
-	Error      string    `json:"error,omitempty"` // why the run itself failed
-	ErrorKind  ErrorKind `json:"error_kind"`      // written even if empty: only earlier releases leave it out
+	Unfinished bool             `json:"unfinished,omitempty"`
+	Error      string           `json:"error,omitempty"` // why the run itself failed
+	ErrorKind  record.ErrorKind `json:"error_kind"`      // written even if empty: only earlier releases leave it out
 	// ErrorParts is Error as data, which reports word for their reader. Its type is not part of the API.
-	ErrorParts  remedy.Text `json:"error_parts,omitempty"`
-	Bounded     string      `json:"bounded"`     // for how long the clients had no answer, in a sentence or two
-	Observable  string      `json:"observable"`  // which errors and wrong answers the clients got
-	Recoverable string      `json:"recoverable"` // how soon the cluster was as available as before
-	Checks      []Check     `json:"checks"`
+	ErrorParts  remedy.Text    `json:"error_parts,omitempty"`
+	Bounded     string         `json:"bounded"`     // for how long the clients had no answer, in a sentence or two
+	Observable  string         `json:"observable"`  // which errors and wrong answers the clients got
+	Recoverable string         `json:"recoverable"` // how soon the cluster was as available as before
+	Checks      []record.Check `json:"checks"`
 	// Findings are what went wrong: first what breaks a promise or a requirement, and of that, lost data. In a run, the earliest
 	// comes first otherwise. Reports and commands are about the first.
-	Findings   []Finding           `json:"findings"`
-	Ops        OpCounts            `json:"ops"`
-	Accounting Accounting          `json:"accounting,omitzero"`
-	Kinds      map[string]OpCounts `json:"kinds"`     // by function
-	NotMade    int                 `json:"not_made"`  // at a fixed rate: calls that fell due while their client waited
-	Available  *float64            `json:"available"` // share of the clients' time with an answer, from the first fault on
-	Recovery                       // the longest after a fault
+	Findings        []Finding           `json:"findings"`
+	Ops             OpCounts            `json:"ops"`
+	Accounting      record.Accounting   `json:"accounting,omitzero"`
+	Kinds           map[string]OpCounts `json:"kinds"`     // by function
+	NotMade         int                 `json:"not_made"`  // at a fixed rate: calls that fell due while their client waited
+	Available       *float64            `json:"available"` // share of the clients' time with an answer, from the first fault on
+	record.Recovery                     // the longest after a fault
 	Latency
-	Faults   []FaultResult  `json:"faults"`
-	Coverage []CoverageRule `json:"coverage"`
-	Reached  []string       `json:"reached,omitempty"` // the places that the service marks and got to
+	Faults   []record.FaultResult  `json:"faults"`
+	Coverage []record.CoverageRule `json:"coverage"`
+	Reached  []string              `json:"reached,omitempty"` // the places that the service marks and got to
 	// NotReached has the places that the service has declared, and did not get to.
 	NotReached []string `json:"not_reached,omitempty"`
 	Power               // which violations the run would have noticed
@@ -109,29 +109,29 @@ type Results struct {
 	// verdict Unknown, unless an earlier finding is a violation.
 	Unconfirmed []Finding `json:"unconfirmed,omitempty"`
 	// Threads is set if a valid run has not covered all the ways in which the server's threads can interleave.
-	Threads ThreadLimit `json:"threads,omitzero"`
+	Threads record.ThreadLimit `json:"threads,omitzero"`
 	// Upgrades has an entry for each node that was to be upgraded.
-	Upgrades []NodeUpgrade `json:"upgrades,omitempty"`
+	Upgrades []record.NodeUpgrade `json:"upgrades,omitempty"`
 	// Regions has an entry for each region, if the nodes were placed in regions.
-	Regions []RegionResult `json:"regions,omitempty"`
+	Regions []record.RegionResult `json:"regions,omitempty"`
 	// Failover is "observed" if other nodes took over during some fault. It is "none" if they never did, although a fault on a minority
 	// stopped their writes. Otherwise it is empty.
 	Failover string `json:"failover,omitempty"`
 	// LongOutage is nil unless a fault on a minority stopped the healthy majority.
-	LongOutage *LongOutage `json:"long_outage,omitempty"`
+	LongOutage *record.LongOutage `json:"long_outage,omitempty"`
 	// OtherLongOutages has the longest outage of each further kind of operation that stopped.
-	OtherLongOutages []LongOutage `json:"other_long_outages,omitempty"`
+	OtherLongOutages []record.LongOutage `json:"other_long_outages,omitempty"`
 	// JournalReplay is set if a finding followed a simulated power loss.
-	JournalReplay JournalReplay `json:"journal_replay,omitzero"`
+	JournalReplay record.JournalReplay `json:"journal_replay,omitzero"`
 	// ControlLength is set if the verdict about an [Application] relies on its baseline, because the run has no control. It is how long the
 	// same load must run without faults to show whether they were the cause.
 	ControlLength time.Duration `json:"control_length_ns,omitempty"`
 	// Divergence is that of [RunInfo].
 	Divergence string `json:"divergence,omitempty"`
 	// Spread is nil unless the target is an [Application].
-	Spread *FailureSpread `json:"spread,omitempty"`
+	Spread *record.FailureSpread `json:"spread,omitempty"`
 	// Invariants are those of [RunInfo]: the checks of a plan.
-	Invariants []InvariantResult `json:"invariants,omitempty"`
+	Invariants []record.InvariantResult `json:"invariants,omitempty"`
 	// Changes names each setting of the system under test that can cause a finding or a long outage, and what to set instead.
 	Changes []string `json:"changes,omitempty"`
 	// Rules says which rules decided the verdict. The conditions that the run met are only in Coverage. Earlier releases did not store it.

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -53,7 +55,7 @@ func TestEachOperationHasOneCount(t *testing.T) {
 
 	got := res.Accounting
 	got.Reasons = nil
-	want := harness.Accounting{Checked: 3, Failed: 1, Indeterminate: 1, Malformed: 1, Unchecked: 1}
+	want := record.Accounting{Checked: 3, Failed: 1, Indeterminate: 1, Malformed: 1, Unchecked: 1}
 	if !reflect.DeepEqual(got, want) || res.Ops.Total != 7 {
 		t.Errorf("got %+v of %d operations, want %+v", got, res.Ops.Total, want)
 	}
@@ -150,7 +152,7 @@ func TestAFailedPowerMeasurementIsReported(t *testing.T) {
 		"failed": func() harness.Planted { panic("a bug in the checker") },
 	} {
 		checker := harness.CheckerFunc("planting", "", func(context.Context, history.History) (harness.Verdict, error) {
-			plant := func(int) []harness.Violation { return []harness.Violation{{Kind: harness.LostWrite, Try: try}} }
+			plant := func(int) []harness.Violation { return []harness.Violation{{Kind: consistency.LostWrite, Try: try}} }
 			return harness.Verdict{Validity: harness.Valid, Plant: plant}, nil
 		})
 		synctest.Test(t, func(t *testing.T) {
@@ -172,11 +174,11 @@ func TestAFailedPowerMeasurementIsReported(t *testing.T) {
 func TestACorruptReadIsIncorrectRatherThanUnavailable(t *testing.T) {
 	h := oneByOne(writeOfOne, readOfOne, garbledRead, readOfOne)
 	res := judgeHistory(t, h, workloads.Register().Checker)
-	answers := map[harness.Answer]int{}
+	answers := map[record.Answer]int{}
 	for span := range res.ClientTime(h, harness.RunInfo{Concurrency: 1, LoadEnd: time.Minute}) {
 		answers[span.Answer]++
 	}
-	if want := (map[harness.Answer]int{harness.RightAnswer: 3, harness.WrongAnswer: 1}); !reflect.DeepEqual(answers, want) {
+	if want := (map[record.Answer]int{record.RightAnswer: 3, record.WrongAnswer: 1}); !reflect.DeepEqual(answers, want) {
 		t.Errorf("got %v, want %v", answers, want)
 	}
 }

@@ -16,9 +16,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -51,7 +52,7 @@ func struckBetween(h *history.History, from, to time.Duration) *history.Strike {
 	return &h.Strikes[len(h.Strikes)-1]
 }
 
-var twoNodes = RunInfo{Schema: RunSchema, Nodes: []string{"n1", "n2"}, Concurrency: 2, LoadEnd: 10 * time.Second,
+var twoNodes = RunInfo{Schema: record.RunSchema, Nodes: []string{"n1", "n2"}, Concurrency: 2, LoadEnd: 10 * time.Second,
 	Recovered: true}
 
 // cutRun is 10 s of two nodes, of which n1 refuses everything from 3 to 5 s and answers again at 5.5 s.
@@ -152,10 +153,10 @@ func TestWhatCountsAsAnAnswer(t *testing.T) {
 		"longer":             {func(p *history.Pair) { p.Return = 400 * ms }, nil, 0.4, 0},
 		"wrong":              {func(*history.Pair) {}, []Finding{{Wrong: []int{0}, Impossible: 2}}, 0, 1},
 		"wrong and late":     {func(p *history.Pair) { p.Return = 400 * ms }, []Finding{{Wrong: []int{0}}}, 0.4, 0.6},
-		"an example":         {func(*history.Pair) {}, []Finding{{Impossible: 0, Ops: []OpResult{{}}}}, 0, 1},
+		"an example":         {func(*history.Pair) {}, []Finding{{Impossible: 0, Ops: []record.OpResult{{}}}}, 0, 1},
 		"a crash":            {func(*history.Pair) {}, []Finding{{Guarantee: StaysUp}}, 0, 0},
 		"an example of more": {func(*history.Pair) {}, []Finding{{Wrong: []int{2}, Impossible: 0}}, 0, 0},
-		"nothing marked":     {func(*history.Pair) {}, []Finding{{Impossible: -1, Ops: []OpResult{{}}}}, 0, 0},
+		"nothing marked":     {func(*history.Pair) {}, []Finding{{Impossible: -1, Ops: []record.OpResult{{}}}}, 0, 0},
 	} {
 		f := measured(second(c.change), twoNodes, c.findings...).Faults[0]
 		if !about(f.NoAnswer.Hit, c.silent) || !about(f.WrongAnswer.Hit, c.wrong) {
@@ -272,7 +273,7 @@ func TestTheRunHasTheLongestRecovery(t *testing.T) {
 func TestANodeThatNeverComesBack(t *testing.T) {
 	for need, missed := range map[string]string{"recovery=3s": "recovery=3s", "available=99%,p99=1s": "available=99%"} {
 		test := fakeTest(t) // n2 is hit from 3 to 5 s
-		test.Require, _ = ParseNeeds(need)
+		test.Require, _ = record.ParseNeeds(need)
 		var hit atomic.Bool
 		test.Nemesis = []Nemesis{script{{At: 3 * time.Second, For: 2 * time.Second, Fault: silence{"n2", &hit}}}}
 		gone := false
@@ -295,7 +296,7 @@ func TestANodeThatNeverComesBack(t *testing.T) {
 
 func TestAForeignHistoryHasNoAvailability(t *testing.T) {
 	res := measured(cutRun(), RunInfo{})
-	if res.Available != nil || res.Faults[0].NoAnswer != (Sides{}) || res.Bounded+res.Recoverable != "" {
+	if res.Available != nil || res.Faults[0].NoAnswer != (record.Sides{}) || res.Bounded+res.Recoverable != "" {
 		t.Errorf("the number of clients is not known: %s", text(res))
 	}
 }

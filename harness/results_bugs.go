@@ -8,10 +8,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // searchedLog is how many bytes at the end of each log are searched for a [Signature].
@@ -37,7 +38,7 @@ func (res *Results) RecognizeBugs(target Target, folder store.Folder) {
 		f := &res.Findings[i]
 		for _, bug := range bugs {
 			if facts.IsViolation(f) && !bug.IsFixedIn(version) && bug.Signature.matches(f, res, logs) {
-				f.KnownBug = BugReference{Title: bug.Title, Page: bug.Page}
+				f.KnownBug = record.BugReference{Title: bug.Title, Page: bug.Page}
 				break
 			}
 		}
@@ -45,10 +46,10 @@ func (res *Results) RecognizeBugs(target Target, folder store.Folder) {
 }
 
 func (s Signature) matches(f *Finding, res *Results, logs func() []byte) bool {
-	isCause := func(fault FaultResult) bool {
+	isCause := func(fault record.FaultResult) bool {
 		return fault.TookEffect && slices.Contains(s.Faults, faultname.Kind(fault.Fault))
 	}
-	hasError := func(op OpResult) bool { return strings.Contains(op.Error, s.Error) }
+	hasError := func(op record.OpResult) bool { return strings.Contains(op.Error, s.Error) }
 	quotesText := func(f Finding) bool { return strings.Contains(f.Log, s.Log) }
 
 	switch {

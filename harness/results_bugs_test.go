@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // buggyTarget is a target that only has known bugs.
@@ -26,28 +28,28 @@ func TestAFindingMatchesAKnownBugOnlyIfItMeetsEveryCondition(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	lost := []string{LostWrite}
+	lost := []string{consistency.LostWrite}
 	for name, c := range map[string]struct {
 		bug  KnownBug
 		want string // the finding that matches
 	}{
-		"everything":           {KnownBug{FixedIn: "2.10.23", Signature: Signature{lost, []string{"kill"}, "orphaned", "conflict"}}, LostWrite},
+		"everything":           {KnownBug{FixedIn: "2.10.23", Signature: Signature{lost, []string{"kill"}, "orphaned", "conflict"}}, consistency.LostWrite},
 		"no signature":         {KnownBug{}, ""},
 		"a fixed version":      {KnownBug{FixedIn: "2.9.30", Signature: Signature{Anomalies: lost}}, ""},
 		"an idle fault":        {KnownBug{Signature: Signature{Anomalies: lost, Faults: []string{"unplug"}}}, ""},
 		"another log line":     {KnownBug{Signature: Signature{Anomalies: lost, Log: "out of range"}}, ""},
 		"another error":        {KnownBug{Signature: Signature{Anomalies: lost, Error: "timeout"}}, ""},
-		"an allowed anomaly":   {KnownBug{Signature: Signature{Anomalies: []string{StaleRead}}}, ""},
+		"an allowed anomaly":   {KnownBug{Signature: Signature{Anomalies: []string{consistency.StaleRead}}}, ""},
 		"the crash's own line": {KnownBug{Signature: Signature{Anomalies: CannotRestart(), Log: "log is empty"}}, "crash"},
 		"a line before it":     {KnownBug{Signature: Signature{Anomalies: CannotRestart(), Log: "orphaned"}}, ""},
 	} {
 		res := Results{
 			Verdict: Invalid, Nodes: []string{"n1"}, Recorded: &Recorded{Info: RunInfo{Versions: map[string]string{"server": "db 2.10.17"}}},
-			Faults: []FaultResult{{Fault: "kill:all", TookEffect: true}, {Fault: "unplug:one"}},
+			Faults: []record.FaultResult{{Fault: "kill:all", TookEffect: true}, {Fault: "unplug:one"}},
 			Findings: []Finding{
-				{Name: LostWrite, Promised: true, Ops: []OpResult{{Error: "a conflict"}}},
+				{Name: consistency.LostWrite, Promised: true, Ops: []record.OpResult{{Error: "a conflict"}}},
 				{Name: "crash", Promised: true, Crash: "panic: log is empty", Log: "panic: log is empty\n\ngoroutine 1 [running]:"},
-				{Name: StaleRead},
+				{Name: consistency.StaleRead},
 			},
 		}
 		c.bug.Title = name

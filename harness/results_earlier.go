@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // readInfo reads run.json. In the records of earlier versions it has a claim instead of promises, which tells them apart, and
@@ -14,9 +15,9 @@ import (
 func readInfo(folder store.Folder) (Recorded, error) {
 	var file struct {
 		RunInfo
-		Claim     string     `json:"claim"`
-		Notices   []Event    `json:"notices"` // without a kind
-		ErrorKind *ErrorKind `json:"error_kind"`
+		Claim     string            `json:"claim"`
+		Notices   []Event           `json:"notices"` // without a kind
+		ErrorKind *record.ErrorKind `json:"error_kind"`
 	}
 	if err := folder.ReadJSON(store.RunFile, &file); err != nil {
 		return Recorded{}, err
@@ -36,12 +37,12 @@ func readInfo(folder store.Folder) (Recorded, error) {
 // storedResults is results.json as any release with the current schema has written it.
 type storedResults struct {
 	Results
-	Faults    []storedFault `json:"faults"`
-	ErrorKind *ErrorKind    `json:"error_kind"` // nil only in earlier releases
+	Faults    []storedFault     `json:"faults"`
+	ErrorKind *record.ErrorKind `json:"error_kind"` // nil only in earlier releases
 }
 
 type storedFault struct {
-	FaultResult
+	record.FaultResult
 	Effects *history.Effects `json:"effects"` // nil in earlier releases
 }
 
@@ -49,7 +50,7 @@ type storedFault struct {
 func (file storedResults) current() Results {
 	res := file.Results
 	if file.Faults != nil {
-		res.Faults = make([]FaultResult, len(file.Faults))
+		res.Faults = make([]record.FaultResult, len(file.Faults))
 	}
 	for i, f := range file.Faults {
 		res.Faults[i] = f.FaultResult
@@ -98,14 +99,14 @@ func correctPromises(info *RunInfo) {
 }
 
 // storedErrorKind returns the recorded kind of a run's error. If an earlier release recorded none, it classifies the error by its text.
-func storedErrorKind(recorded *ErrorKind, text string) ErrorKind {
+func storedErrorKind(recorded *record.ErrorKind, text string) record.ErrorKind {
 	switch {
 	case recorded != nil:
 		return *recorded
 	case text == "no space left on the disk, so the history ends early":
-		return ErrorDiskFull
+		return record.ErrorDiskFull
 	case strings.Contains(text, "\n  |"):
-		return ErrorWithLog
+		return record.ErrorWithLog
 	}
 	return ""
 }

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // earlierRun writes the files of a run, and opens it. The fields are those of run.json.
@@ -41,7 +43,7 @@ func TestAClaimBecomesPromises(t *testing.T) {
 	}
 	for claim, promises := range claims {
 		for _, g := range promises {
-			if err := CheckGuarantee(g); err != nil {
+			if err := consistency.CheckGuarantee(g); err != nil {
 				t.Errorf("%s: %v", claim, err)
 			}
 		}
@@ -110,11 +112,11 @@ func TestPromisesThatNoVendorMakesAreWithdrawn(t *testing.T) {
 }
 
 func TestEarlierErrorsGetTheirKind(t *testing.T) {
-	for fields, want := range map[string]ErrorKind{
-		`, "error": "no space left on the disk, so the history ends early"`: ErrorDiskFull,
-		`, "error": "n1 exited\n  | bad option"`:                            ErrorWithLog,
+	for fields, want := range map[string]record.ErrorKind{
+		`, "error": "no space left on the disk, so the history ends early"`: record.ErrorDiskFull,
+		`, "error": "n1 exited\n  | bad option"`:                            record.ErrorWithLog,
 		`, "error": "n1 exited"`:                                            "",
-		`, "error": "n1 exited\n  | bad option", "error_kind": "refused"`:   ErrorRefused,
+		`, "error": "n1 exited\n  | bad option", "error_kind": "refused"`:   record.ErrorRefused,
 		`, "error": "n1 exited\n  | bad option", "error_kind": ""`:          "",
 	} {
 		if got := Judge(t.Context(), earlierRun(t, fields), nil, Budget{}).ErrorKind; got != want {

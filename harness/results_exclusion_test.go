@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -138,7 +139,7 @@ func TestSeveralExcludedFaultsExplainLossesTogether(t *testing.T) {
 
 func TestOneUnexplainedLossAmongManyIsTheExample(t *testing.T) {
 	var writes, reads string
-	for i := range 2 * harness.MaxProofs {
+	for i := range 2 * consistency.MaxProofs {
 		writes += fmt.Sprintf("%d write k%d 1; ", 1+i/10, i)
 		reads += fmt.Sprintf("; %d final k%d null", 50+i, i)
 	}

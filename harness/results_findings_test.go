@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 func TestTheEarliestViolationComesFirst(t *testing.T) {
 	rec := soundRun()
-	rec.Info.Schema = RunSchema
+	rec.Info.Schema = record.RunSchema
 	rec.Info.Promises = []Guarantee{Linearizable}
 	readAt := func(seconds time.Duration) history.Pair {
 		return *call(&rec.History, "read", "n1", seconds*time.Second, seconds*time.Second+ms, history.OK)

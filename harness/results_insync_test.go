@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -79,7 +80,7 @@ func expectPowerLossVerdict(t *testing.T, name string, h history.History, events
 	res := harness.Judge(t.Context(), harness.Recorded{Info: info, History: h, Events: events}, workloads.Register().Checker, harness.Budget{})
 	var loss *harness.Finding
 	for i, f := range res.Findings {
-		if f.Name == harness.LostWrite {
+		if f.Name == consistency.LostWrite {
 			loss = &res.Findings[i]
 		}
 	}

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
-	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
+	"github.com/capsize-dev/capsize/internal/judge"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -53,7 +53,7 @@ func repeatedFrom(info RunInfo) Results {
 
 func (res *Results) setMeasurements(j judge.Judgement) {
 	f := j.Facts
-	res.DurationMS = millis.Of(f.History.Duration())
+	res.DurationMS = latency.Millis(f.History.Duration())
 	res.Unfinished = f.IsUnfinished()
 	res.Ops = f.Counts().Ops
 	res.Kinds = f.Counts().Kinds
@@ -91,7 +91,7 @@ func (res *Results) setVerdict(j judge.Judgement) {
 	res.Unconfirmed = j.Unconfirmed
 	res.Missed = j.State.Missed
 
-	res.Coverage = append([]CoverageRule{}, j.Account.Coverage...)
+	res.Coverage = append([]record.CoverageRule{}, j.Account.Coverage...)
 	res.Rules = j.Account.Deciding(j.Decision.Verdict)
 	res.Notes = slices.Concat(j.Facts.History.Notes, j.Account.Notes)
 	res.AdviceParts = j.Account.Advice

@@ -11,13 +11,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/checking"
-	"github.com/capsize-dev/capsize/harness/internal/judge"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
-	"github.com/capsize-dev/capsize/harness/internal/millis"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
+	"github.com/capsize-dev/capsize/internal/judge"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 )
 
 func checked(check func(context.Context, history.History) (Verdict, error)) Checker {
@@ -84,7 +85,7 @@ func TestACheckerThatIsDeafToItsDeadlineIsLeftBehind(t *testing.T) {
 		began := time.Now()
 		res := Judge(t.Context(), Recorded{}, deaf, Budget{Time: time.Minute})
 		if took := time.Since(began); took != time.Minute+checking.AbandonAfter || res.Verdict != Unknown ||
-			!strings.Contains(res.Reason, "abandoned") || res.Checks[0].DurationMS != millis.Of(took) {
+			!strings.Contains(res.Reason, "abandoned") || res.Checks[0].DurationMS != latency.Millis(took) {
 			t.Errorf("after %s: %s, %q", took, res.Verdict, res.Reason)
 		}
 		late := checked(func(ctx context.Context, _ history.History) (Verdict, error) {
@@ -105,7 +106,7 @@ func TestTheBudgetReachesTheChecker(t *testing.T) {
 		var limit time.Duration
 		look := checked(func(ctx context.Context, _ history.History) (Verdict, error) {
 			end, _ := ctx.Deadline()
-			got, limit = BudgetOf(ctx), time.Until(end)
+			got, limit = consistency.CheckOptionsOf(ctx).Budget, time.Until(end)
 			return Verdict{}, nil
 		})
 		for _, c := range []struct {
@@ -118,7 +119,7 @@ func TestTheBudgetReachesTheChecker(t *testing.T) {
 				t.Errorf("gave %+v, the checker got %+v and %s", c.given, got, limit)
 			}
 		}
-		if got := BudgetOf(t.Context()); got != (Budget{}) {
+		if got := consistency.CheckOptionsOf(t.Context()).Budget; got != (Budget{}) {
 			t.Errorf("nobody gave %+v", got)
 		}
 		test := fakeTest(t)
@@ -162,7 +163,7 @@ func TestAnAnomalyBecomesAResult(t *testing.T) {
 	res := facts.FindingOf(Anomaly{
 		Name: "stale read", Key: "k", Explanation: "It was stale.", Witness: []history.Pair{read, lost, write},
 		Impossible: read.Index,
-	}, Check{Name: "linearizable"}, h.Strikes)
+	}, record.Check{Name: "linearizable"}, h.Strikes)
 	if res.Count != 1 || res.Check != "linearizable" || res.Impossible != read.Index || len(res.Ops) != 3 {
 		t.Fatalf("%+v", res)
 	}
@@ -176,11 +177,11 @@ func TestAnAnomalyBecomesAResult(t *testing.T) {
 	if op := res.Ops[2]; op.CallMS != 2600 || op.Output != int64(7) || op.Revision != 41 || op.Outcome != history.OK {
 		t.Errorf("the read: %+v", op)
 	}
-	calm := facts.FindingOf(Anomaly{Witness: []history.Pair{write}, Count: 4, Explanation: "No."}, Check{}, h.Strikes[1:2])
+	calm := facts.FindingOf(Anomaly{Witness: []history.Pair{write}, Count: 4, Explanation: "No."}, record.Check{}, h.Strikes[1:2])
 	if len(calm.Faults) != 0 || calm.Faults == nil || calm.Explanation != "No." || calm.Count != 4 {
 		t.Errorf("no fault was on: %+v", calm)
 	}
-	if bare := facts.FindingOf(Anomaly{}, Check{}, h.Strikes); bare.Ops == nil || len(bare.Faults) != 0 {
+	if bare := facts.FindingOf(Anomaly{}, record.Check{}, h.Strikes); bare.Ops == nil || len(bare.Faults) != 0 {
 		t.Errorf("without a witness: %+v", bare)
 	}
 }
@@ -251,7 +252,7 @@ func TestASeedOfAnySizeSurvivesTheFile(t *testing.T) {
 }
 
 func TestALaterDecisionReplacesTheEarlierOne(t *testing.T) {
-	res := Results{Verdict: Invalid, Vacuous: true, Checks: []Check{{Verdict: Valid, Guarantee: Linearizable, Reason: "9 operations fit"}}}
+	res := Results{Verdict: Invalid, Vacuous: true, Checks: []record.Check{{Verdict: Valid, Guarantee: Linearizable, Reason: "9 operations fit"}}}
 	res.setDecision(judge.Decide(res.withoutDoubts()))
 	if res.Verdict != Valid || res.Vacuous || !strings.Contains(res.Reason, "fit") {
 		t.Errorf("%s, vacuous %t, %q", res.Verdict, res.Vacuous, res.Reason)
@@ -260,7 +261,7 @@ func TestALaterDecisionReplacesTheEarlierOne(t *testing.T) {
 
 func TestAFailedWriteOfTheResultsOverridesAllButAViolation(t *testing.T) {
 	lost := fakeWorkload(func(history.History) Verdict {
-		return Verdict{Validity: Invalid, Anomalies: []Anomaly{{Name: LostWrite, Guarantee: Durable, Summary: "2 writes were lost"}}}
+		return Verdict{Validity: Invalid, Anomalies: []Anomaly{{Name: consistency.LostWrite, Guarantee: Durable, Summary: "2 writes were lost"}}}
 	})
 	for promise, want := range map[Guarantee]Validity{Durable: Invalid, Nothing: Error} {
 		rec := Recorded{Info: RunInfo{Target: "db", Status: "interrupted", Promises: []Guarantee{promise}}}

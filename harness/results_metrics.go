@@ -4,8 +4,9 @@ import (
 	"iter"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/availability"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/availability"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // WrongOps returns the Index of each operation that a finding proves wrong: all of them if the check names them, and
@@ -16,7 +17,7 @@ func (res *Results) WrongOps() map[int]bool { return facts.WrongOps(res.Findings
 // its client, and the last one the time until the load ends. A client is a process number modulo the number of clients;
 // if that is not known, as for a history from elsewhere, there are no spans. The final reads do not count, and neither do
 // calls that were rate limited. Most workers of an [Application] are idle, so all those of a node count as one client.
-func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[Span] {
+func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[record.Span] {
 	return facts.ClientTime(h, info, res.WrongOps())
 }
 

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Places counts in how many runs a service got to each place that it marks. A search that never gets to a rare place has not tested
@@ -30,7 +32,7 @@ func (p Places) Text(runs int) string {
 		if p[name] == 0 {
 			never = append(never, `"`+name+`"`)
 		} else {
-			reached = append(reached, fmt.Sprintf("%s in %d of %s", name, p[name], Counted(runs, "run")))
+			reached = append(reached, fmt.Sprintf("%s in %d of %s", name, p[name], prose.Counted(runs, "run")))
 		}
 	}
 

@@ -4,10 +4,11 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
-	"github.com/capsize-dev/capsize/internal/contract/cause"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/judge/cause"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 )
 
 // This file has the questions that commands and reports ask about a verdict, so that none of them has to decide again. They also work on
@@ -37,14 +38,16 @@ func (res *Results) IsComplete() bool {
 // CouldShowViolation reports whether the run would have shown a violation that its plan is known to show. Its verdict may still be unknown,
 // because other guarantees or required metrics are undecided.
 func (res *Results) CouldShowViolation() bool {
-	return res.IsComplete() && !slices.ContainsFunc(res.Checks, func(c Check) bool { return c.Verdict == Unknown })
+	return res.IsComplete() && !slices.ContainsFunc(res.Checks, func(c record.Check) bool { return c.Verdict == Unknown })
 }
 
 // MayHide reports whether a replay that lacks a finding may have had it unnoticed. A replay is often cut short, so the conditions of a
 // whole run do not matter. Without final reads, the finding's check may be inconclusive although it would have shown the finding.
 func (res *Results) MayHide(f Finding, hadFinalReads bool) bool {
-	isUndecidedInvariant := func(r InvariantResult) bool { return invariant.FindingName(r.Name) == f.Name && r.Verdict == Unknown }
-	isUndecidedCheck := func(c Check) bool {
+	isUndecidedInvariant := func(r record.InvariantResult) bool {
+		return invariant.FindingName(r.Name) == f.Name && r.Verdict == Unknown
+	}
+	isUndecidedCheck := func(c record.Check) bool {
 		return len(c.Undecided) > 0 || hadFinalReads && c.Verdict == Unknown && c.Name == f.Check
 	}
 	return len(res.Unconfirmed) > 0 || slices.ContainsFunc(res.Invariants, isUndecidedInvariant) || slices.ContainsFunc(res.Checks, isUndecidedCheck)
@@ -54,10 +57,10 @@ func (res *Results) MayHide(f Finding, hadFinalReads bool) bool {
 func (res *Results) IsUndecided() bool { return res.Verdict == Unknown && !res.Vacuous }
 
 // UnmetRule returns the first coverage rule that the run did not meet.
-func (res *Results) UnmetRule() (rule CoverageRule, found bool) {
-	at := slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return !c.Met })
+func (res *Results) UnmetRule() (rule record.CoverageRule, found bool) {
+	at := slices.IndexFunc(res.Coverage, func(c record.CoverageRule) bool { return !c.Met })
 	if at < 0 {
-		return CoverageRule{}, false
+		return record.CoverageRule{}, false
 	}
 	return res.Coverage[at], true
 }
@@ -94,8 +97,8 @@ func (res *Results) Causes() []cause.Cause {
 
 // hasOnlyWeakChecks reports whether the run is unknown because a checker had too little to check, and no other checker gave up.
 func (res *Results) hasOnlyWeakChecks() bool {
-	isReason := func(c Check) bool { return c.TooWeak && c.Reason == res.Reason }
-	gaveUp := func(c Check) bool { return c.Verdict == Unknown && !c.TooWeak }
+	isReason := func(c record.Check) bool { return c.TooWeak && c.Reason == res.Reason }
+	gaveUp := func(c record.Check) bool { return c.Verdict == Unknown && !c.TooWeak }
 	return slices.ContainsFunc(res.Checks, isReason) && !slices.ContainsFunc(res.Checks, gaveUp)
 }
 
@@ -134,7 +137,7 @@ func (res *Results) Met() map[string]Validity {
 
 // has reports whether a check has decided that the history has a guarantee.
 func (res *Results) has(g Guarantee) bool {
-	return slices.ContainsFunc(res.Checks, func(c Check) bool {
+	return slices.ContainsFunc(res.Checks, func(c record.Check) bool {
 		if c.Guarantee != g && facts.HasCheck(res.Checks, g) {
 			return false // another check is about it
 		}
@@ -148,7 +151,7 @@ func (res *Results) IsPromised(g Guarantee) bool {
 		return true
 	}
 	for _, e := range res.Exclusions {
-		isExcluded := func(f FaultResult) bool {
+		isExcluded := func(f record.FaultResult) bool {
 			return f.State != string(history.Skipped) && facts.CoversFault(e, f.Fault, f.Effects) && len(f.SurvivingReplicas) == 0
 		}
 		if g != DefiniteErrors && slices.ContainsFunc(res.Faults, isExcluded) {

@@ -4,22 +4,24 @@ import (
 	"maps"
 	"testing"
 	"time"
+
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 func TestMet(t *testing.T) {
 	need := Needs{Guarantees: []Guarantee{Durable, Linearizable, StaysUp}, Recovery: time.Second}
-	recovered := Recovery{RecoveryMS: new(10.0)}
+	recovered := record.Recovery{RecoveryMS: new(10.0)}
 	of := func(r Results) Results {
-		r.Require, r.Faults = need, []FaultResult{{Recovery: recovered}}
+		r.Require, r.Faults = need, []record.FaultResult{{Recovery: recovered}}
 		return r
 	}
 	stale := Results{
 		Verdict: Invalid, Findings: []Finding{{Guarantee: Linearizable}},
-		Checks: []Check{{Verdict: Invalid, Guarantee: Linearizable, Weaker: map[Guarantee]Validity{Durable: Valid}}},
+		Checks: []record.Check{{Verdict: Invalid, Guarantee: Linearizable, Weaker: map[Guarantee]Validity{Durable: Valid}}},
 	}
 	hollow := stale
-	hollow.Coverage = []CoverageRule{{}}
-	sound := Results{Verdict: Valid, Checks: []Check{{Verdict: Valid, Guarantee: Linearizable}}}
+	hollow.Coverage = []record.CoverageRule{{}}
+	sound := Results{Verdict: Valid, Checks: []record.Check{{Verdict: Valid, Guarantee: Linearizable}}}
 	slow := sound
 	slow.Missed = []string{"recovery=1s"}
 	for name, c := range map[string]struct {

@@ -7,8 +7,9 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // Recorded is a run as it is on disk, which is all that is judged.
@@ -27,9 +28,9 @@ func Open(folder store.Folder) (Recorded, error) {
 	if err != nil {
 		return rec, err
 	}
-	if rec.Info.Schema != RunSchema {
+	if rec.Info.Schema != record.RunSchema {
 		return rec, fmt.Errorf("%s has schema %q, expected %q: the file was written by a different version of capsize",
-			folder.Path(store.RunFile), rec.Info.Schema, RunSchema)
+			folder.Path(store.RunFile), rec.Info.Schema, record.RunSchema)
 	}
 	if rec.History, err = readHistory(folder.Path(store.HistoryFile)); err != nil {
 		return rec, err

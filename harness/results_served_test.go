@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // response is how a node treats an operation.
@@ -25,7 +26,7 @@ var (
 )
 
 var threeNodes = RunInfo{
-	Schema: RunSchema, Nodes: []string{"n1", "n2", "n3"}, Concurrency: 3, LoadEnd: 40 * time.Second, ExpectedFailover: facts.UsualFailover,
+	Schema: record.RunSchema, Nodes: []string{"n1", "n2", "n3"}, Concurrency: 3, LoadEnd: 40 * time.Second, ExpectedFailover: facts.UsualFailover,
 }
 
 const faultStart, faultEnd = 3 * time.Second, 33 * time.Second
@@ -101,7 +102,7 @@ func TestAnAcquireThatIsRefusedIsNoWrite(t *testing.T) {
 			p.Output = false
 		}
 	}
-	if f := measured(h, threeNodes).Faults[0]; f.Served.Writes != (Sides{}) || f.Served.StoppedMS != nil {
+	if f := measured(h, threeNodes).Faults[0]; f.Served.Writes != (record.Sides{}) || f.Served.StoppedMS != nil {
 		t.Errorf("%s", text(f))
 	}
 }
@@ -318,13 +319,13 @@ func TestAnOutageIsTheTimeInWhichRequestsFailedOrWaited(t *testing.T) {
 func TestAGapBetweenRequestsIsNoOutage(t *testing.T) {
 	for name, c := range map[string]struct {
 		outcomes []history.Type // of one write a second
-		want     WriteOutage
+		want     record.WriteOutage
 	}{
-		"all succeed":         {[]history.Type{history.OK, history.OK, history.OK, history.OK}, WriteOutage{LengthMS: 200}},
-		"one fails":           {[]history.Type{history.OK, history.Fail, history.OK, history.OK}, WriteOutage{LengthMS: 400}},
-		"two fail in a row":   {[]history.Type{history.OK, history.Fail, history.Fail, history.OK}, WriteOutage{LengthMS: 1400}},
-		"the last three fail": {[]history.Type{history.OK, history.Fail, history.Fail, history.Fail}, WriteOutage{LengthMS: 2200, UntilHeal: true}},
-		"none is sent":        {nil, WriteOutage{}},
+		"all succeed":         {[]history.Type{history.OK, history.OK, history.OK, history.OK}, record.WriteOutage{LengthMS: 200}},
+		"one fails":           {[]history.Type{history.OK, history.Fail, history.OK, history.OK}, record.WriteOutage{LengthMS: 400}},
+		"two fail in a row":   {[]history.Type{history.OK, history.Fail, history.Fail, history.OK}, record.WriteOutage{LengthMS: 1400}},
+		"the last three fail": {[]history.Type{history.OK, history.Fail, history.Fail, history.Fail}, record.WriteOutage{LengthMS: 2200, UntilHeal: true}},
+		"none is sent":        {nil, record.WriteOutage{}},
 	} {
 		var h history.History
 		call(&h, "read", "n2", faultStart, faultStart+ms, history.OK)

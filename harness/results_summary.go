@@ -3,8 +3,10 @@ package harness
 import (
 	"fmt"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/millis"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // summarize describes how the system behaved under faults: how available it was (bounded), how it reported errors
@@ -20,14 +22,14 @@ func (res *Results) boundedText() string {
 		return ""
 	}
 	if len(res.Faults) == 0 {
-		return fmt.Sprintf("The system was slow or unavailable to clients for %s of the time.", Percent(1-*res.Available))
+		return fmt.Sprintf("The system was slow or unavailable to clients for %s of the time.", prose.Percent(1-*res.Available))
 	}
 	text := fmt.Sprintf("After the first fault began, the system was slow or unavailable to clients for %s of the time.",
-		Percent(1-*res.Available))
+		prose.Percent(1-*res.Available))
 	if res.Spread != nil {
 		return text
 	}
-	var worst *FaultResult
+	var worst *record.FaultResult
 	for i := range res.Faults {
 		f := &res.Faults[i]
 		if f.NoAnswer.Others != nil && (worst == nil || *f.NoAnswer.Others > *worst.NoAnswer.Others) {
@@ -41,13 +43,13 @@ func (res *Results) boundedText() string {
 		return text + " Nodes that a fault did not target were always available."
 	}
 	return text + fmt.Sprintf(" For nodes that a fault did not target, the worst fraction was %s, during %s at %s.",
-		Percent(*worst.NoAnswer.Others), worst.Fault, At(millis.Duration(worst.StartMS)))
+		prose.Percent(*worst.NoAnswer.Others), worst.Fault, prose.At(latency.FromMillis(worst.StartMS)))
 }
 
 func (res *Results) observableText() string {
 	failed := res.Ops.Fail - res.Ops.ConditionFailed - res.Ops.Aborted - res.Ops.Abandoned
-	text := fmt.Sprintf("%s definitely failed, and %s may or may not have taken effect", Counted(failed, "operation"),
-		Counted(res.Ops.Info, "operation"))
+	text := fmt.Sprintf("%s definitely failed, and %s may or may not have taken effect", prose.Counted(failed, "operation"),
+		prose.Counted(res.Ops.Info, "operation"))
 	switch {
 	case res.Ops.Total == 0:
 		return "No operation was invoked, so nothing was observed."
@@ -58,7 +60,7 @@ func (res *Results) observableText() string {
 		text += ". " + res.Ops.AbortedText()
 	}
 	if res.Ops.Abandoned > 0 {
-		text += ". Clients aborted " + Counted(res.Ops.Abandoned, "transaction") + " on purpose"
+		text += ". Clients aborted " + prose.Counted(res.Ops.Abandoned, "transaction") + " on purpose"
 	}
 	switch {
 	case len(res.Findings) > 0:
@@ -74,7 +76,7 @@ func (res *Results) summaries() string {
 	for _, f := range res.Findings {
 		all = append(all, f.Summary)
 	}
-	return Listed(all, 4)
+	return prose.Listed(all, 4)
 }
 
 func (res *Results) recoverableText() string {
@@ -82,9 +84,9 @@ func (res *Results) recoverableText() string {
 	case res.Available == nil:
 		return ""
 	case res.RecoveryMS != nil:
-		return fmt.Sprintf("Recovery took at most %s.", HowLong(max(millis.Duration(*res.RecoveryMS), facts.RecoveryStep)))
+		return fmt.Sprintf("Recovery took at most %s.", prose.HowLong(max(latency.FromMillis(*res.RecoveryMS), facts.RecoveryStep)))
 	case res.UnrecoveredMS > 0:
-		return fmt.Sprintf("Recovery took more than %s.", HowLong(millis.Duration(res.UnrecoveredMS)))
+		return fmt.Sprintf("Recovery took more than %s.", prose.HowLong(latency.FromMillis(res.UnrecoveredMS)))
 	}
 	return "The recovery time was not measured."
 }

@@ -2,11 +2,13 @@ package harness
 
 import (
 	"testing"
+
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 func TestBoundedIsSaidInWords(t *testing.T) {
-	fault := func(name string, hit, others *float64) FaultResult {
-		return FaultResult{Fault: name, StartMS: 3000, NoAnswer: Sides{Hit: hit, Others: others}}
+	fault := func(name string, hit, others *float64) record.FaultResult {
+		return record.FaultResult{Fault: name, StartMS: 3000, NoAnswer: record.Sides{Hit: hit, Others: others}}
 	}
 	for _, c := range []struct {
 		res  Results
@@ -16,12 +18,12 @@ func TestBoundedIsSaidInWords(t *testing.T) {
 		{Results{Available: new(1.0)}, "The system was slow or unavailable to clients for 0% of the time."},
 		{Results{Available: new(0.0)}, "The system was slow or unavailable to clients for 100% of the time."},
 		{Results{Available: new(0.99999)}, "The system was slow or unavailable to clients for <0.1% of the time."},
-		{Results{Available: new(0.75), Faults: []FaultResult{fault("pause:all", new(1.0), nil)}},
+		{Results{Available: new(0.75), Faults: []record.FaultResult{fault("pause:all", new(1.0), nil)}},
 			"After the first fault began, the system was slow or unavailable to clients for 25% of the time."},
-		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0))}},
+		{Results{Available: new(0.75), Faults: []record.FaultResult{fault("kill:one", new(1.0), new(0.0))}},
 			"After the first fault began, the system was slow or unavailable to clients for 25% of the time. " +
 				"Nodes that a fault did not target were always available."},
-		{Results{Available: new(0.75), Faults: []FaultResult{fault("kill:one", new(1.0), new(0.0)),
+		{Results{Available: new(0.75), Faults: []record.FaultResult{fault("kill:one", new(1.0), new(0.0)),
 			fault("partition:leader", new(0.9), new(0.55)), fault("pause:one", new(1.0), new(0.1))}},
 			"After the first fault began, the system was slow or unavailable to clients for 25% of the time. " +
 				"For nodes that a fault did not target, the worst fraction was 55%, during partition:leader at 3.000 s."},

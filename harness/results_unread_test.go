@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.T) {
@@ -24,7 +25,7 @@ func TestADrainedQueueCountsAsReadOnlyIfItsFinalDequeueWasNotRetried(t *testing.
 		}
 		add("dequeue", history.Fail).Final = true
 
-		if unread := saidBy(t, "unread-without-retry", Recorded{Info: RunInfo{Schema: RunSchema}, History: h}); len(unread) != wantUnread {
+		if unread := saidBy(t, "unread-without-retry", Recorded{Info: RunInfo{Schema: record.RunSchema}, History: h}); len(unread) != wantUnread {
 			t.Errorf("after %d of 2 elements, %d keys are unread without retries", dequeued, len(unread))
 		}
 		if unread := facts.Of(facts.Record{History: h}).Unread(); len(unread) != 1 {

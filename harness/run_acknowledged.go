@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -92,7 +93,7 @@ func (t Test) callsWithValues(about About) (names []string) {
 			names = append(names, request.Name)
 		}
 	}
-	accesses := AccessesOf(t.Workload.Checker)
+	accesses := consistency.AccessesOf(t.Workload.Checker)
 	for _, f := range t.Workload.Kinds {
 		call := history.Pair{F: f, Declared: accesses[f]}
 		if call.Access() == history.Writes && f != "cas" && !about.lacks(f) && !slices.Contains(t.Without, f) {

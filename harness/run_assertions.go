@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 )
 
 // firstTimes remembers keys. The zero value is empty, and it is safe for concurrent use.

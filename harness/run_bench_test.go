@@ -12,8 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -108,11 +108,11 @@ func BenchmarkRecordedRun(b *testing.B) {
 func BenchmarkFiveMinutes(b *testing.B) {
 	for range b.N {
 		res := recordedRun(b, 600_000, 10, nil)
-		in, err := report.Gather(res)
+		in, err := runreport.Gather(res)
 		if err != nil {
 			b.Fatal(err)
 		}
-		if err := report.WriteFiles(res.Dir, in); err != nil {
+		if err := runreport.WriteFiles(res.Dir, in); err != nil {
 			b.Fatal(err)
 		}
 		if peak, ok := peakMemory(); ok {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -57,8 +58,8 @@ func resultOf(c Clause, response Response) clauseResult {
 // broken reports whether the result rules out the clause's operation.
 func (c clauseResult) broken() bool { return c.standing == unsupported || c.standing == breached }
 
-func (c clauseResult) omission() Omission {
-	o := Omission{F: c.clause.Operation(), Request: c.response.Request, Response: c.response.Text}
+func (c clauseResult) omission() record.Omission {
+	o := record.Omission{F: c.clause.Operation(), Request: c.response.Request, Response: c.response.Text}
 	switch {
 	case c.standing == unsupported:
 		o.Reason = "the server does not support " + o.F
@@ -79,7 +80,7 @@ func (c clauseResult) omission() Omission {
 func (r *run) checkContract(ctx context.Context) error {
 	about := AboutOf(r.test.Target)
 	if w := r.test.Workload; about.Operations != nil && w.Contract != nil && lagCheckerOf(w.Checker) != nil {
-		r.info.UnverifiedRead = &UnverifiedRead{F: w.Contract("")[0].Call.F}
+		r.info.UnverifiedRead = &record.UnverifiedRead{F: w.Contract("")[0].Call.F}
 	}
 	if about.Command == "" || about.NoContract || r.test.Workload.Contract == nil {
 		return nil

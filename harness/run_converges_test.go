@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // comparing is a checker whose objects can be read on every node: they agree if the last answers of all nodes are the same.
@@ -83,7 +84,7 @@ func TestARunThatWasCutShortSaysNothingAboutAgreement(t *testing.T) {
 		{Node: "n1", Outcome: history.OK, Output: int64(1), Final: true}, {Index: 2, End: 3, Node: "n2", Outcome: history.OK, Output: int64(2), Final: true},
 	}}
 	for status, want := range map[string]Validity{"done": Invalid, "interrupted": Unknown, "running": Unknown, "stood still": Unknown} {
-		info := RunInfo{Schema: RunSchema, Status: status, Promises: []Guarantee{Converges}, Nodes: []string{"n1", "n2"}}
+		info := RunInfo{Schema: record.RunSchema, Status: status, Promises: []Guarantee{Converges}, Nodes: []string{"n1", "n2"}}
 		var events []Event
 		if status == "stood still" {
 			info.Status, events = "done", []Event{{Kind: Stalled, At: time.Second, For: time.Second}}

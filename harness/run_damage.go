@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // damagedReadTime limits the final reads in which damaged nodes take part, and then the wait for the others to do without them.

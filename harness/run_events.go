@@ -12,10 +12,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/internal/logs/crash"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/judge/crash"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // eventLog writes events.jsonl, a line for each event as it happens. It may be used by several goroutines.
@@ -160,7 +160,7 @@ func (r *run) openLog(ctx context.Context, node string) (io.ReadCloser, error) {
 }
 
 // quoteSubstitutes returns an observer that adds a note about the first value that a client replaced with a number.
-func (r *run) quoteSubstitutes() substitute.Observer {
+func (r *run) quoteSubstitutes() padding.SubstituteObserver {
 	var first sync.Once
 	return func(text string, number int64) {
 		first.Do(func() {

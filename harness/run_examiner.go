@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )

@@ -7,11 +7,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 )
 
 // A swarm may leave hardly a moment without a fault, so that a type of operation, or a node, has too few successes for a verdict. Virtual
@@ -100,7 +101,7 @@ func (r *run) extendLoad(ctx context.Context, l *load, healed <-chan struct{}) {
 
 // checkerNeedsMore asks a [CoverageChecker] about the history so far. Whatever cannot be written or read is reported when the run ends.
 func (r *run) checkerNeedsMore(l *load) bool {
-	checker, isDemanding := r.test.Workload.Checker.(CoverageChecker)
+	checker, isDemanding := r.test.Workload.Checker.(consistency.CoverageChecker)
 	if !isDemanding || l.recorder.Flush() != nil {
 		return false
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 )
 
 // MaxFailoverTime is how long [Test].MeasureFailover waits for the writes to resume.

@@ -7,17 +7,18 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // lagCheckerOf returns the [LagChecker] of a checker, or nil.
-func lagCheckerOf(c Checker) LagChecker {
-	if lag, ok := c.(LagChecker); ok {
+func lagCheckerOf(c Checker) consistency.LagChecker {
+	if lag, ok := c.(consistency.LagChecker); ok {
 		return lag
 	}
-	lag, _ := Convergence(c).(LagChecker)
+	lag, _ := consistency.Convergence(c).(consistency.LagChecker)
 	return lag
 }
 
@@ -148,14 +149,14 @@ func (r *run) recordedSoFar(ctx context.Context) (h history.History, complete bo
 
 // agree reports whether the nodes have answered alike, with everything that was acknowledged.
 func (r *run) agree(ctx context.Context, h history.History) bool {
-	check, _ := judge.RunChecker(ctx, Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
+	check, _ := judge.RunChecker(ctx, consistency.Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
 	return check.Verdict == Valid
 }
 
 // catchUp watches late writes arrive in the final reads.
 type catchUp struct {
 	run     *run
-	checker LagChecker
+	checker consistency.LagChecker
 	// recovered is set for a target in Go whose [Recoverer] has waited for an election and asked the replicas how far they are.
 	recovered bool
 
@@ -187,7 +188,7 @@ func (r *run) newCatchUp() *catchUp {
 	recovered := r.reportsRecovery()
 	// Once the replicas have caught up, one read shows the whole state of a key. A queue, whose replicas cannot be compared, may still
 	// hold more elements than one round dequeues.
-	if checker == nil || recovered && Convergence(r.test.Workload.Checker) != nil {
+	if checker == nil || recovered && consistency.Convergence(r.test.Workload.Checker) != nil {
 		return nil
 	}
 	return &catchUp{run: r, checker: checker, recovered: recovered, seen: map[finalAnswer]bool{}}
@@ -237,7 +238,7 @@ func (c *catchUp) isWorthWaiting(h history.History) bool {
 
 // suspectsLoss reports whether final reads that lag may prove a loss. They do not if the replicas merely disagree.
 func (c *catchUp) suspectsLoss(h history.History) bool {
-	replicas, compares := Convergence(c.run.test.Workload.Checker).(interface{ LagsEverywhere(history.History) bool })
+	replicas, compares := consistency.Convergence(c.run.test.Workload.Checker).(interface{ LagsEverywhere(history.History) bool })
 	return !compares || replicas.LagsEverywhere(h)
 }
 

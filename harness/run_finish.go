@@ -7,8 +7,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/checking"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -42,7 +44,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	r.watcher.phase(PhaseCheck, r.test.Workload.Name, cmp.Or(r.test.Budget.Time, checking.DefaultTimeout))
 	checking, cancel := outliving(ctx, interruptedTime)
 	defer cancel()
-	options := CheckOptionsOf(ctx)
+	options := consistency.CheckOptionsOf(ctx)
 	options.Progress, options.Found = r.watcher.progress, func() { r.found.Store(true) }
 	results := Judge(options.With(checking), recorded, r.test.Workload.Checker, r.test.Budget)
 	r.watcher.phase(PhaseStop, "", stoppedBy)
@@ -85,14 +87,14 @@ func recordFailure(info *RunInfo, err error) {
 }
 
 // ErrorKindOf classifies the error of a run.
-func ErrorKindOf(err error) ErrorKind {
+func ErrorKindOf(err error) record.ErrorKind {
 	switch {
 	case errors.Is(err, syscall.ENOSPC):
-		return ErrorDiskFull
+		return record.ErrorDiskFull
 	case errors.Is(err, ErrRefused):
-		return ErrorRefused
+		return record.ErrorRefused
 	case remedy.QuotesLog(err):
-		return ErrorWithLog
+		return record.ErrorWithLog
 	}
 	return ""
 }

@@ -1,8 +1,8 @@
 package harness
 
 import (
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // newGenerators returns the generators of the load and of the final reads.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -71,10 +72,10 @@ func TestLowSensitivityDoesNotReplaceAFinding(t *testing.T) {
 		want      Validity
 		reason    string
 	}{
-		"low power":                                 {unnoticed: LostWrite, want: Allowed},
+		"low power":                                 {unnoticed: consistency.LostWrite, want: Allowed},
 		"a fault without effect":                    {idleFault: true, want: Allowed},
-		"low power for what was found":              {unnoticed: StaleRead, require: ReadYourWrites, want: Allowed},
-		"low power for what was required":           {unnoticed: LostWrite, require: Durable, want: Unknown, reason: "could have gone undetected"},
+		"low power for what was found":              {unnoticed: consistency.StaleRead, require: ReadYourWrites, want: Allowed},
+		"low power for what was required":           {unnoticed: consistency.LostWrite, require: Durable, want: Unknown, reason: "could have gone undetected"},
 		"a fault without effect, and a requirement": {idleFault: true, require: Durable, want: Unknown, reason: "never took effect"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -88,7 +89,7 @@ func TestLowSensitivityDoesNotReplaceAFinding(t *testing.T) {
 			}
 			verdict := Verdict{
 				Validity:  Invalid,
-				Anomalies: []Anomaly{{Name: StaleRead, Guarantee: Linearizable, Summary: summary, Impossible: -1}},
+				Anomalies: []Anomaly{{Name: consistency.StaleRead, Guarantee: Linearizable, Summary: summary, Impossible: -1}},
 				Weaker:    map[Guarantee]Validity{Durable: Valid, ReadYourWrites: Valid},
 			}
 			if c.unnoticed != "" {

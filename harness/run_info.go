@@ -5,20 +5,21 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 func newInfo(test Test, id string) RunInfo {
 	self := AboutOf(test.Target)
 	info := RunInfo{
-		Schema: RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
+		Schema: record.RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
 		Target: test.Target.Name(), Workload: test.Workload.Name, Nemesis: test.Plan, Concurrency: test.Concurrency,
 		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
-		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: OptionsIn(test.Target.Name()),
+		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: record.OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
-		Accesses:         AccessesOf(test.Workload.Checker),
+		Accesses:         consistency.AccessesOf(test.Workload.Checker),
 		Application:      self.Application,
 		Invariants:       unevaluated(self.Invariants),
 		Exclusions:       self.Exclusions,

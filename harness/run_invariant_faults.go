@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // This file evaluates the invariants between the faults, because a later fault may erase the evidence of an earlier one.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // ledger is the state that the invariant of a [ledgerTest] looks at.

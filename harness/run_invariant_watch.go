@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // firstInvariantPause lets quick jobs finish. Later pauses grow with the wait, so that a long one needs few evaluations.
@@ -31,7 +33,7 @@ type invariantWatch struct {
 // watchedInvariant is what the evaluations of an invariant have shown. Its durations are times since the origin, unless they say otherwise.
 type watchedInvariant struct {
 	Invariant
-	result InvariantResult
+	result record.InvariantResult
 	trend  invariantTrend // in the current period
 
 	// These describe the failures since the invariant last passed.
@@ -212,7 +214,7 @@ func (w *invariantWatch) setResult(v *watchedInvariant, hasSettled bool) {
 		}
 	case !hasSettled:
 	case t.failure != nil:
-		result.Reason = "still failed " + HowLong(result.Waited) + " after the load, but its result kept changing, so work may be pending"
+		result.Reason = "still failed " + prose.HowLong(result.Waited) + " after the load, but its result kept changing, so work may be pending"
 	case v.erasedBy != "" && !v.hasPendingWork:
 		result.Failure = v.erasedFailure
 		result.Reason = "kept failing until the restart by " + v.erasedBy + ", which may have erased the evidence; " +

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -49,9 +50,9 @@ func (r *run) tryInvariants(ctx context.Context) (areRunnable bool) {
 }
 
 // unevaluated returns the results of a run that has not reached its invariants.
-func unevaluated(rules []Invariant) (results []InvariantResult) {
+func unevaluated(rules []Invariant) (results []record.InvariantResult) {
 	for _, rule := range rules {
-		results = append(results, InvariantResult{Name: rule.Name})
+		results = append(results, record.InvariantResult{Name: rule.Name})
 	}
 	return results
 }
@@ -91,7 +92,7 @@ func (r *run) evaluate(ctx context.Context, rule Invariant, values invariant.Ack
 	defer cancel()
 	failure, err := contain.Call(ctx, callGrace, func(ctx context.Context) (*InvariantFailure, error) { return rule.Evaluate(ctx, r.cluster) })
 	if ctx.Err() != nil {
-		return nil, errors.New("it did not finish within " + HowLong(invariantTimeout))
+		return nil, errors.New("it did not finish within " + prose.HowLong(invariantTimeout))
 	}
 	return failure, err
 }

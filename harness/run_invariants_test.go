@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // How long a fault may take to be injected, measured and healed, and how long after that it is abandoned. These limits
@@ -285,7 +285,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		l.update(id, func(entry *history.Strike) {
 			entry.State, entry.Began, entry.Detail = history.Skipped, began, err.Error()
 			entry.Event = event.String()
-			entry.RuledOut = errors.As(err, new(relocation.Fixed))
+			entry.RuledOut = errors.As(err, new(FixedAddress))
 		})
 		return
 	case err != nil && ctx.Err() != nil && !errors.Is(err, contain.ErrAbandoned):
@@ -293,7 +293,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		if began > 0 {
 			l.update(id, func(entry *history.Strike) {
 				entry.Began = began
-				entry.Detail = fmt.Sprintf("the load ended %s into the injection, before the fault was active", HowLong(now-began))
+				entry.Detail = fmt.Sprintf("the load ended %s into the injection, before the fault was active", prose.HowLong(now-began))
 			})
 		}
 		return

@@ -14,7 +14,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // actingFault logs what it does, and behaves as its fields say.
@@ -370,7 +371,7 @@ func TestAFaultThatCannotBeRecordedFailsTheRun(t *testing.T) {
 			res.Verdict,
 			res.Reason, err)
 	}
-	if slices.ContainsFunc(res.Faults, func(f FaultResult) bool { return f.TookEffect }) {
+	if slices.ContainsFunc(res.Faults, func(f record.FaultResult) bool { return f.TookEffect }) {
 		t.Errorf("faults %+v", res.Faults)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -28,7 +29,7 @@ const (
 type lateReads struct {
 	run     *run
 	reads   *kept
-	checker LagChecker // nil if the workload cannot tell that writes are missing
+	checker consistency.LagChecker // nil if the workload cannot tell that writes are missing
 }
 
 // readApplication reads every key, and then waits for the writes that are missing.

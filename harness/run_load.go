@@ -9,9 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/responses"
 	"github.com/capsize-dev/capsize/internal/host/secret"
@@ -134,7 +135,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 		rng: replay.Rand(test.Seed, streamLoad), stop: make(chan struct{}), closing: new(sync.WaitGroup),
 	}
 	if test.Readers { // creating a map draws a random number, which would change the history of every simulated seed
-		l.accesses = AccessesOf(test.Workload.Checker)
+		l.accesses = consistency.AccessesOf(test.Workload.Checker)
 	}
 	_, dependsOnResponses := calls.(Observer)
 	firstReader := max(len(nodes), test.Concurrency-len(nodes))

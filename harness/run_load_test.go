@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 func recordedOf(t *testing.T, res Results) Recorded {
@@ -310,7 +310,7 @@ func TestPreviewTellsOfAWrongAnswerAndStopsNothing(t *testing.T) {
 func TestASubstitutedValueIsQuotedOnce(t *testing.T) {
 	test := fakeTest(t)
 	test.Target = fakeTarget{answer: func(ctx context.Context, _ string, _ int) (Result, error) {
-		substitute.For(ctx, "1\x00", -1)
+		padding.Substitute(ctx, "1\x00", -1)
 		return okAfter(ctx, 5*time.Millisecond)
 	}}
 	res, err := inBubble(t, test)

@@ -8,10 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge"
 )
 
 const (
@@ -123,7 +124,7 @@ func (m *Monitor) violates(ctx context.Context, rec Recorded, keys map[string]bo
 	}
 	recent := func(h history.History) history.History { return only(h, keys) }
 
-	for _, ctx := range []context.Context{WithVerdictOnly(ctx), ctx} {
+	for _, ctx := range []context.Context{consistency.WithVerdictOnly(ctx), ctx} {
 		preview := judge.JudgePrefix(ctx, rec.facts(), m.test.Workload.Checker, budget, recent)
 		if preview.HasAnomaly && !preview.MayBeTolerated {
 			m.found.Store(true)

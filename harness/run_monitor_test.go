@@ -8,7 +8,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -60,7 +61,7 @@ func TestTheMonitorStopsARunOnlyIfTheJudgeFindsAViolation(t *testing.T) {
 		return op
 	}
 	unverifiedCAS := harness.RunInfo{UnverifiedConditions: []string{"cas"}}
-	unverifiedRead := harness.RunInfo{UnverifiedRead: &harness.UnverifiedRead{F: "read"}}
+	unverifiedRead := harness.RunInfo{UnverifiedRead: &record.UnverifiedRead{F: "read"}}
 	rejectsCAS := []registerOp{write("1"), rejected(cas("[1,2]")), read("1")}
 	readsNothing := []registerOp{write("1"), read("null")}
 	readsStale := []registerOp{write("1"), write("2"), read("1")}
@@ -87,7 +88,7 @@ func TestTheMonitorStopsARunOnlyIfTheJudgeFindsAViolation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			test := harness.Test{Target: &fragileStore{}, Workload: workloads.Register()}
 			info := c.info
-			info.Schema = harness.RunSchema
+			info.Schema = record.RunSchema
 			info.Target = test.Target.Name()
 			info.Promises = []harness.Guarantee{harness.Linearizable}
 			info.Nodes = []string{"n1"}

@@ -6,8 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // nodeEvent is an event inside a node that a strike has waited for. The zero value is none.
@@ -71,7 +72,7 @@ func explainStart(t Trigger, event nodeEvent) string {
 	case event.node == "":
 		return `; the event "` + t.Who + " " + t.What + `" had not occurred`
 	case t.After > 0:
-		return "; " + HowLong(t.After) + " after " + event.String()
+		return "; " + prose.HowLong(t.After) + " after " + event.String()
 	}
 	return "; when " + event.String()
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -20,7 +21,7 @@ func (t Test) checkOperations() error {
 		case slices.Contains(t.Without, f):
 			return refuse("the workload %s cannot run without %s", t.Workload.Name, f)
 		case about.lacks(f):
-			return t.untestable(Omission{F: f, Reason: "no request is defined for " + f})
+			return t.untestable(record.Omission{F: f, Reason: "no request is defined for " + f})
 		}
 	}
 	return nil
@@ -48,7 +49,7 @@ func (r *run) leaveOutIf(missing func(f string) bool) error {
 		if !missing(f) {
 			continue
 		}
-		if err := r.leaveOut(Omission{F: f}); err != nil {
+		if err := r.leaveOut(record.Omission{F: f}); err != nil {
 			return err
 		}
 	}
@@ -56,7 +57,7 @@ func (r *run) leaveOutIf(missing func(f string) bool) error {
 }
 
 // leaveOut removes an operation from the run, or returns an error if the workload cannot do without it.
-func (r *run) leaveOut(o Omission) error {
+func (r *run) leaveOut(o record.Omission) error {
 	if isLeftOut(r.info.LeftOut, o.F) {
 		return nil
 	}
@@ -70,7 +71,7 @@ func (r *run) leaveOut(o Omission) error {
 }
 
 // untestable returns the refusal of a test whose workload needs an operation that the server lacks.
-func (t Test) untestable(o Omission) error {
+func (t Test) untestable(o record.Omission) error {
 	advice := remedy.Textf("choose another %s, or describe the server's requests with %s or %s",
 		remedy.Set("workload"), remedy.Set("call"), remedy.Set("client"))
 	switch advisor := t.Target.(type) {
@@ -90,11 +91,11 @@ func (t Test) untestable(o Omission) error {
 	return remedy.With(refuse("cannot run the workload %s: %s%s", t.Workload.Name, o.Reason, exchange), advice)
 }
 
-func isLeftOut(all Omissions, f string) bool {
-	return slices.ContainsFunc(all, func(o Omission) bool { return o.F == f })
+func isLeftOut(all record.Omissions, f string) bool {
+	return slices.ContainsFunc(all, func(o record.Omission) bool { return o.F == f })
 }
 
-func leftOutOperations(all Omissions) []string {
+func leftOutOperations(all record.Omissions) []string {
 	var fs []string
 	for _, o := range all {
 		fs = append(fs, o.F)

@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // pacingInterval is how often a [clusterPacer] looks at the responses.
@@ -161,7 +162,7 @@ func (p *clusterPacer) awaitRest(load context.Context) error {
 		return err
 	}
 	if !p.awaitService(ctx, p.rest, nil) {
-		return errors.New("its clients were not served within " + HowLong(p.recoveryTimeout))
+		return errors.New("its clients were not served within " + prose.HowLong(p.recoveryTimeout))
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
 )
 
 // ledTarget is a [fakeTarget] whose leader is n2. Its nodes are unready for a while after each fault.
@@ -138,8 +137,8 @@ func TestAnOptionalPacedFaultMayOnlyBeUnsupported(t *testing.T) {
 
 func TestFixedAddressesAreNotedButLeaveTheVerdictComplete(t *testing.T) {
 	for refusal, isComplete := range map[error]bool{
-		relocation.Fixed{Reason: "its address is fixed"}: true,
-		errors.New("the host cannot change addresses"):   false,
+		FixedAddress{Reason: "its address is fixed"}:   true,
+		errors.New("the host cannot change addresses"): false,
 	} {
 		test := pacedTest(t, outageUntil(0))
 		test.Nemesis[0].(script)[0] = Strike{For: sec, Fault: fakeFault{refuse: refusal}, Paced: true, Optional: true}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/rules"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 )
 
 const (

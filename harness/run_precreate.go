@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // precreateTimeout applies to the creation of one key, which may include an election.
@@ -20,7 +22,7 @@ func (r *run) precreate(ctx context.Context) error {
 	}
 	operations := int(r.test.Rate*r.test.TimeLimit.Seconds()) + r.test.Concurrency
 	calls := r.test.Workload.Precreate(Load{Keys: r.test.Keys}, operations)
-	r.watcher.detail("creating " + Counted(len(calls), "key"))
+	r.watcher.detail("creating " + prose.Counted(len(calls), "key"))
 
 	examiners := make([]*Examiner, len(r.serving))
 	for i, node := range r.serving {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // diskFault is a fakeFault with effects.
@@ -73,7 +74,7 @@ func TestAFaultCountsOnlyIfItCouldReachTheState(t *testing.T) {
 			rec.Info.Roles = c.roles
 			res = Judge(t.Context(), rec, test.Workload.Checker, test.Budget)
 
-			i := slices.IndexFunc(res.Faults, func(f FaultResult) bool { return f.Fault == fault.Name() })
+			i := slices.IndexFunc(res.Faults, func(f record.FaultResult) bool { return f.Fault == fault.Name() })
 			if res.Faults[i].TookEffect != c.counts {
 				t.Errorf("took effect: %v, want %v", res.Faults[i].TookEffect, c.counts)
 			}

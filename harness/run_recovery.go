@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // simulatedRecoveryTime is how much longer a simulated cluster may take to recover. Virtual time is cheap, so a simulation can wait long
@@ -88,7 +89,7 @@ func (r *run) testRecovery(ctx context.Context, loaded *load) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	r.info.Recovery = &RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
+	r.info.Recovery = &record.RecoveryTest{End: time.Since(loaded.origin), Attempts: calls.served}
 	_, isFailing := facts.FirstFailing(calls.normal.Shortfalls(calls.served))
 	r.isServing = !isFailing
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // attempt is a call as a server sees it. The fault of [fakeTest] lasts from 3 s to 5 s, and the load ends at 10 s.

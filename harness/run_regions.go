@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/regions"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 

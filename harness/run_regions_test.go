@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 func TestParseRegions(t *testing.T) {
 	for text, nodes := range map[string]int{"": 0, "2+2+1:70ms": 5, "1+1:1.5ms": 2, "3+3:400ms": 6} {
-		r, err := ParseRegions(text)
+		r, err := record.ParseRegions(text)
 		if err != nil || r.String() != text || r.Nodes() != nodes {
 			t.Errorf("%q: got %q with %d nodes, and the error %v", text, r, r.Nodes(), err)
 		}
@@ -22,7 +23,7 @@ func TestParseRegions(t *testing.T) {
 		"2+1": "a colon", "3:70ms": "at least 2 regions", "2,1:70ms": "not a number", "2++1:70ms": "not a number", "2+0:70ms": "at least 1 node",
 		"2+1:70": "with a unit", "2+1:0s": "from 1ms", "2+1:1s": "to 400ms", "9223372036854775807+1:70ms": "at most 1000",
 	} {
-		if _, err := ParseRegions(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := record.ParseRegions(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
@@ -45,7 +46,7 @@ func TestRegionResultsCoverTheTimeBeforeTheFirstFault(t *testing.T) {
 		op("write", history.Fail, 600*ms, 200*ms),
 		op("write", history.OK, 900*ms, 500*ms), // it overlaps the fault
 	}
-	want := []RegionResult{
+	want := []record.RegionResult{
 		{Name: "r1", Nodes: []string{"n1", "n2"}, Leader: true},
 		{Name: "r2", Nodes: []string{"n3"}, Reads: Latency{P50: 70, P99: 70, Max: 70}, Writes: Latency{P50: 140, P99: 140, Max: 140}},
 	}

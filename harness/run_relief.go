@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // This file ends the load of an application.

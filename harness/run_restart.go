@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -126,7 +126,7 @@ func (l *lanes) recordRestart(id int, nodes []string, at time.Duration) {
 	l.mu.Lock()
 	s := &l.strikes[id]
 	s.Restarted = at
-	s.Evidence += fmt.Sprintf(" The restart of %s at %s tested what was on disk.", prose.And(nodes), At(at))
+	s.Evidence += fmt.Sprintf(" The restart of %s at %s tested what was on disk.", prose.And(nodes), prose.At(at))
 	changed := *s
 	l.mu.Unlock()
 	l.write(changed)

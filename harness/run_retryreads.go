@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // retriable are final reads that can be made again.

@@ -10,8 +10,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 var shopRoles = Roles{{Name: "db", Nodes: []string{"db"}}, {Name: "app", Nodes: []string{"app1", "app2"}, ServesClients: true}}
@@ -47,8 +48,8 @@ func (n roleNode) Dial(ctx context.Context) (Client, error) {
 	return n.fakeNode.Dial(ctx)
 }
 
-func ruleNamed(res Results, name string) CoverageRule {
-	return res.Coverage[slices.IndexFunc(res.Coverage, func(c CoverageRule) bool { return c.Rule == name })]
+func ruleNamed(res Results, name string) record.CoverageRule {
+	return res.Coverage[slices.IndexFunc(res.Coverage, func(c record.CoverageRule) bool { return c.Rule == name })]
 }
 
 func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
@@ -86,7 +87,7 @@ func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
 }
 
 func TestASilentNodeOfTheServingRoleIsNamed(t *testing.T) {
-	rec := Recorded{Info: RunInfo{Schema: RunSchema, Nodes: shopRoles.Nodes(), Roles: shopRoles}}
+	rec := Recorded{Info: RunInfo{Schema: record.RunSchema, Nodes: shopRoles.Nodes(), Roles: shopRoles}}
 	rec.History.Pairs = []history.Pair{{Node: "app1", Outcome: history.OK}}
 	rule := ruleNamed(judged(t, rec), "every node served requests")
 	if rule.Met || rule.Detail != "no operation succeeded on app2" {

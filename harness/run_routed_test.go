@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 type describedTarget struct {

@@ -10,11 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/environ"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/regions"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
-	"github.com/capsize-dev/capsize/internal/text/remedy"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
@@ -106,16 +107,10 @@ const (
 
 // ErrRefused is wrapped by the error of [Run] if the test is invalid, if the target does not support the workload or
 // one of the faults. No call was made then.
-var ErrRefused = errors.New("refused")
+var ErrRefused = advice.ErrRefused
 
 // refuse returns an [ErrRefused] whose text is only the reason.
-func refuse(format string, args ...any) error { return refusal{remedy.Errorf(format, args...)} }
-
-type refusal struct{ error }
-
-func (r refusal) Unwrap() error { return r.error }
-
-func (refusal) Is(target error) bool { return target == ErrRefused }
+func refuse(format string, args ...any) error { return advice.Refuse(format, args...).Err }
 
 // Defaults of a [Test].
 const (
@@ -141,7 +136,7 @@ func (t Test) withDefaults() (Test, error) {
 	case t.Rate != 0 && (t.Rate < 0.001 || t.Rate > 1e6 || math.IsNaN(t.Rate)):
 		return t, refuse("invalid rate %g: must be between 0.001 and 1000000 ops/s", t.Rate)
 	case t.Precreate && t.Workload.Precreate != nil && (t.Rate == 0 || t.Rate*t.TimeLimit.Seconds() > maxPrecreatedOps):
-		return t, refuse("precreate needs a rate, such as 50, that limits the run to %s operations", Number(maxPrecreatedOps))
+		return t, refuse("precreate needs a rate, such as 50, that limits the run to %s operations", prose.Number(maxPrecreatedOps))
 	case t.Nodes > regions.MaxNodes || t.Concurrency > maxConcurrency || t.Keys > maxKeys:
 		return t, refuse("a run can have at most %d nodes, %d clients and %d active keys",
 			regions.MaxNodes, maxConcurrency, maxKeys)
@@ -188,12 +183,12 @@ func (t Test) defaultStartTimeout() time.Duration {
 // user requires something that the workload cannot check.
 func (t Test) checkGuarantees() error {
 	for _, g := range AboutOf(t.Target).Promises {
-		if err := CheckGuarantee(g); err != nil {
+		if err := consistency.CheckGuarantee(g); err != nil {
 			return refuse("target %s promises an invalid guarantee: %w", t.Target.Name(), err)
 		}
 	}
 	for _, g := range t.Require.Guarantees {
-		if err := CheckGuarantee(g); err != nil {
+		if err := consistency.CheckGuarantee(g); err != nil {
 			return refuse("invalid requirement: %w", err)
 		}
 		if !t.Workload.Checks(g) {
@@ -218,7 +213,7 @@ func setDefault[T comparable](field *T, value T) {
 func (t Test) checkTuning() error {
 	settings := t.settings()
 	for _, name := range slices.Sorted(maps.Keys(t.Tuning)) {
-		setting, err := Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
+		setting, err := prose.Find("tuning parameter", name, settings, func(s Setting) string { return s.Name })
 		if err != nil {
 			return refuse("%w", err)
 		}
@@ -245,7 +240,7 @@ func (s Setting) check(value string) error {
 // Environ returns the variables of [Test].Env as NAME=VALUE, sorted, each once: the last one counts. One that is given as NAME
 // has the value of this process, and is left out if it has none.
 func Environ(variables []string) ([]string, error) {
-	all, err := environ.Normalize(variables)
+	all, err := envfile.NormalizeList(variables)
 	for i, variable := range all {
 		if !strings.Contains(variable, "=") {
 			all[i] += "=" + envfile.Get(variable)
@@ -256,7 +251,7 @@ func Environ(variables []string) ([]string, error) {
 
 // checkEnv puts the variables into the form that is recorded, and refuses those that would not reach the nodes.
 func (t *Test) checkEnv() (err error) {
-	if t.Env, err = environ.Normalize(t.Env); err != nil {
+	if t.Env, err = envfile.NormalizeList(t.Env); err != nil {
 		return refuse("%w", err)
 	}
 	if t.runtime() == ContainerRuntime && len(t.Env) > 0 && AboutOf(t.Target).Command == "" { // a user's server gets them with its command

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 func fakeTest(t *testing.T) Test {
@@ -88,7 +89,7 @@ func TestARunRecordsWhatItsOperationsDo(t *testing.T) {
 	}
 
 	for _, res := range []Results{res, Judge(t.Context(), rec, undeclared, Budget{})} {
-		if f := res.Faults[0]; f.NoAnswerReads == (Sides{}) || f.NoAnswerWrites != (Sides{}) {
+		if f := res.Faults[0]; f.NoAnswerReads == (record.Sides{}) || f.NoAnswerWrites != (record.Sides{}) {
 			t.Errorf("the operations were not measured as reads: %+v", f)
 		}
 	}

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/owntests"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/owntests"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // TestABusyMachineMakesNoFailure: silence and slowness prove nothing on a machine without time for the cluster. Wrong answers
@@ -47,7 +48,7 @@ func TestABusyMachineMakesNoFailure(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := fakeTest(t)
-			test.Require, _ = ParseNeeds(c.require)
+			test.Require, _ = record.ParseNeeds(c.require)
 			test.Workload, test.Target = fakeWorkload(c.check), c.target
 			if c.still {
 				test.Target = eventful{c.target, time.Second, []Event{{Kind: Stalled, For: 3 * time.Second}}}

@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/recovery"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/judge/recovery"
 )
 
 // trafficMeter records the traffic between the services of an [Application] and its dependencies. It is safe for concurrent use.

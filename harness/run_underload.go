@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/latency"
-	"github.com/capsize-dev/capsize/harness/internal/recovery"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
+	"github.com/capsize-dev/capsize/internal/judge/recovery"
 )
 
 const (
@@ -45,7 +45,7 @@ type loadMonitor struct {
 
 // newLoadMonitor prepares the load of an application. recorded is the file of the history.
 func (r *run) newLoadMonitor(l *load, recorded *os.File) *loadMonitor {
-	r.info.UnderLoad = RecoveryUnderLoad{
+	r.info.UnderLoad = record.RecoveryUnderLoad{
 		Timeout:   max(minTimeoutUnderLoad, r.recoveryTimeout().Round(time.Second)) + 2*AboutOf(r.test.Target).Failover,
 		ShowsWork: slices.Contains([]string{"register", "list", "set"}, r.test.Workload.Datatype),
 	}

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/internal/contract/responses"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // modelApplication is an application of two replicas and a database, whose responses a function decides.

@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 const unsupportedCall = "made the system call inotify_init1, which the simulator does not support"
@@ -107,7 +108,7 @@ func TestFailFastContinuesAfterAnAnomalyThatTheSimulatorMayHaveCaused(t *testing
 		test.FailFast = true
 		test.Target = eventful{after: time.Second / 2, events: []Event{{Kind: kind, Node: "n1", Text: "n1 " + unsupportedCall}}}
 		test.Workload = fakeWorkload(func(h history.History) Verdict {
-			return Verdict{Validity: Invalid, Anomalies: []Anomaly{{Name: StaleRead, Witness: h.Pairs[:1]}}}
+			return Verdict{Validity: Invalid, Anomalies: []Anomaly{{Name: consistency.StaleRead, Witness: h.Pairs[:1]}}}
 		})
 		res, err := inBubble(t, test)
 		if err != nil || res.Verdict != want {

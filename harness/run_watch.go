@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
-	"github.com/capsize-dev/capsize/harness/internal/judge/facts"
-	"github.com/capsize-dev/capsize/harness/internal/latency"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // Phase is a phase of a run.

@@ -8,8 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // ruled is a target whose clusters know their leader and count the queries after they were stopped.
@@ -52,7 +53,7 @@ func (c ruledCluster) Stop(ctx context.Context) error {
 // checkTold is a slow check that reports its progress on seven keys.
 func checkTold(ctx context.Context, h history.History) (Verdict, error) {
 	for done := range 8 {
-		Progress(ctx, done, 7)
+		consistency.Progress(ctx, done, 7)
 		Wait(ctx, 50*time.Millisecond)
 	}
 	return alwaysValid(h), nil

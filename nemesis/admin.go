@@ -12,6 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Admin runs an operator's command, such as compact, on nodes. If command is "", each strike chooses one from its seed. The command
@@ -53,7 +54,7 @@ func (a admin) checkCommand(known []string) error {
 const lacksAdmin = `it has no admin commands; for your own server, add "admin:" to the plan (or --admin)`
 
 func suggestion(word string, known []string) string {
-	if near := harness.Nearest(word, known); near != "" {
+	if near := prose.Nearest(word, known); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""

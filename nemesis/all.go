@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Kind is one kind of fault: the part of a fault's name before the colon.
@@ -113,7 +114,7 @@ func namesOf(kinds []Kind) []string {
 // with roles, take the kinds from [WithRoles].
 func Parse(kinds []Kind, name string) (harness.Fault, error) {
 	word, arg, given := strings.Cut(strings.TrimSpace(name), ":")
-	kind, err := harness.Find("fault", word, kinds, func(k Kind) string { return k.Name })
+	kind, err := prose.Find("fault", word, kinds, func(k Kind) string { return k.Name })
 	switch {
 	case word == "":
 		return nil, fmt.Errorf("missing fault name: expected one of %s", strings.Join(namesOf(kinds), ", "))

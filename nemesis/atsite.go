@@ -162,7 +162,7 @@ func (b *breakpoint) describe(nodes []string) string {
 		who := prose.And(nodesAt[site])
 		switch {
 		case site == "":
-			parts[i] = fmt.Sprintf("%s did not reach %s within %s", who, wanted, harness.HowLong(b.timeout))
+			parts[i] = fmt.Sprintf("%s did not reach %s within %s", who, wanted, prose.HowLong(b.timeout))
 		case len(sites) == 1:
 			parts[i] = "at " + site
 		default:

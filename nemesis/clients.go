@@ -106,14 +106,14 @@ func heldFromClients(before, now map[string]harness.Traffic, nodes []string) har
 	for i, name := range nodes {
 		held := max(now[name].Held-before[name].Held, 0)
 		sum += held
-		parts[i] = fmt.Sprintf("%s at %s", harness.Size(held), name)
+		parts[i] = fmt.Sprintf("%s at %s", prose.Size(held), name)
 	}
 	if sum == 0 {
 		return harness.Evidence{Text: "The fault blocked no client traffic at " + prose.And(nodes) + "."}
 	}
-	text := fmt.Sprintf("The fault blocked %s of client traffic: %s.", harness.Size(sum), prose.And(parts))
+	text := fmt.Sprintf("The fault blocked %s of client traffic: %s.", prose.Size(sum), prose.And(parts))
 	if len(nodes) == 1 {
-		text = fmt.Sprintf("The fault blocked %s of client traffic at %s.", harness.Size(sum), nodes[0])
+		text = fmt.Sprintf("The fault blocked %s of client traffic at %s.", prose.Size(sum), nodes[0])
 	}
 	return harness.Evidence{TookEffect: true, Text: text}
 }

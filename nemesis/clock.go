@@ -13,6 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Clock sets the wall clock of nodes wrong, as NTP or a person may, and right again at the heal. The monotonic clock
@@ -142,7 +143,7 @@ func clocksOf(ctx context.Context, nodes []harness.Node) harness.Evidence {
 		case err != nil:
 			return fmt.Sprintf("The clock of %s could not be read: %v.", n.Name(), err), nil
 		case ahead.Abs() <= within:
-			return fmt.Sprintf("The clock of %s was correct to within %s.", n.Name(), harness.HowLong(within)), nil
+			return fmt.Sprintf("The clock of %s was correct to within %s.", n.Name(), prose.HowLong(within)), nil
 		}
 		wrong.Store(true)
 		return fmt.Sprintf("The clock of %s was measured to be %s.", n.Name(), offsetText(ahead)), nil
@@ -152,7 +153,7 @@ func clocksOf(ctx context.Context, nodes []harness.Node) harness.Evidence {
 
 func offsetText(offset time.Duration) string {
 	if offset < 0 {
-		return harness.HowLong(-offset) + " behind"
+		return prose.HowLong(-offset) + " behind"
 	}
-	return harness.HowLong(offset) + " ahead"
+	return prose.HowLong(offset) + " ahead"
 }

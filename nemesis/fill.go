@@ -137,7 +137,7 @@ func filledUp(ctx context.Context, victims []victim, before, first, now []int64)
 		if first[i] >= fullDisk || now[i] > before[i]/2 {
 			proof.TookEffect = false
 		}
-		parts[i] = fmt.Sprintf("Free disk space on %s went from %s to %s.", v.Name(), harness.Size(before[i]), harness.Size(now[i]))
+		parts[i] = fmt.Sprintf("Free disk space on %s went from %s to %s.", v.Name(), prose.Size(before[i]), prose.Size(now[i]))
 		if end := deathOf(ctx, v); end != "" {
 			parts[i] += " " + end
 		}

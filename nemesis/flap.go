@@ -70,7 +70,7 @@ func (f flap) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	going := startFlapping(ctx, network, links, f.period/2, rng)
 	return harness.Injection{
 		Nodes:         victims,
-		Detail:        fmt.Sprintf("%s isolated and reconnected every %s", prose.And(victims), harness.HowLong(f.period)),
+		Detail:        fmt.Sprintf("%s isolated and reconnected every %s", prose.And(victims), prose.HowLong(f.period)),
 		Prerequisites: onWrites,
 		Heal:          going.heal,
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {

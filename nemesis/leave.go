@@ -92,7 +92,7 @@ func expendable(ctx context.Context, cluster harness.Cluster, members harness.Me
 	most := 2*len(up) - len(all) - 1
 	if most < 1 || len(all) < 2 {
 		return 0, fmt.Errorf("%w: removing a node would leave no quorum (running: %d of %s)",
-			harness.ErrNoCandidate, len(up), harness.Counted(len(all), "member"))
+			harness.ErrNoCandidate, len(up), prose.Counted(len(all), "member"))
 	}
 	return min(most, len(up)-1), nil
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -28,7 +27,7 @@ func (m move) Name() string { return "move:" + string(m.targets) }
 func (move) Prepare(env *harness.Env) { env.NodesMove = true }
 
 func (move) requirement() requirement {
-	return nodeRequirement(func(n relocation.Node) error {
+	return nodeRequirement(func(n harness.MovableNode) error {
 		_, err := n.Mover()
 		return err
 	})
@@ -54,7 +53,7 @@ func (m move) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	defer cancel()
 	before, err := addressesOf(ctx, killed)
 	if err == nil {
-		err = eachMover(killed, "change the address of", func(m relocation.Mover) error { return m.Depart(ctx) })
+		err = eachMover(killed, "change the address of", func(m harness.NodeMover) error { return m.Depart(ctx) })
 	}
 	if err != nil {
 		return harness.Injection{}, undone(ctx, err, heal)
@@ -68,13 +67,13 @@ func (m move) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 
 // arriveAndRestart publishes all names before any node restarts, because a server may resolve those of its peers only at its start.
 func arriveAndRestart(ctx context.Context, victims []victim) error {
-	err := eachMover(victims, "publish the address of", func(m relocation.Mover) error { return m.Arrive(ctx) })
+	err := eachMover(victims, "publish the address of", func(m harness.NodeMover) error { return m.Arrive(ctx) })
 	return errors.Join(err, restart(ctx, victims))
 }
 
-func eachMover(victims []victim, verb string, do func(relocation.Mover) error) error {
+func eachMover(victims []victim, verb string, do func(harness.NodeMover) error) error {
 	return each(victims, verb, func(n harness.Node) error {
-		mover, err := n.(relocation.Node).Mover()
+		mover, err := n.(harness.MovableNode).Mover()
 		if err != nil {
 			return err
 		}
@@ -88,7 +87,7 @@ func addressesOf(ctx context.Context, victims []victim) ([]netip.Addr, error) {
 		nodes[i] = v.Node
 	}
 	return asked(nodes, "address", func(n harness.Node) (netip.Addr, error) {
-		mover, err := n.(relocation.Node).Mover()
+		mover, err := n.(harness.MovableNode).Mover()
 		if err != nil {
 			return netip.Addr{}, err
 		}

@@ -9,11 +9,10 @@ import (
 	"testing/synctest"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
-func (n *node) Mover() (relocation.Mover, error) { return n, n.narrow }
+func (n *node) Mover() (harness.NodeMover, error) { return n, n.narrow }
 
 func (n *node) Depart(context.Context) error {
 	n.isAway = true

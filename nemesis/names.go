@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/regions"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // This file checks the names of nodes and roles in a fault, which is possible before a cluster is started.
@@ -58,10 +59,10 @@ func checkSpelling(kind, selector string) error {
 		return nil
 	}
 
-	if near := harness.Nearest(selector, words); near != "" {
+	if near := prose.Nearest(selector, words); near != "" {
 		return fmt.Errorf("unknown %s %q (did you mean %q?)", what, selector, near)
 	}
-	if isShape && harness.Nearest(selector, []string{regions.Any}) != "" {
+	if isShape && prose.Nearest(selector, []string{regions.Any}) != "" {
 		return fmt.Errorf("unknown %s %q (did you mean %q?)", what, selector, regions.Any)
 	}
 	if isShape {
@@ -185,11 +186,11 @@ func checkTerm(text string, roles harness.Roles, words []string) error {
 	case t.role.Name == "":
 		return newUnknownName(text, roles, words)
 	case !slices.Contains(words, t.word):
-		return harness.NoSuch("the role "+t.role.Name+" has no selector", t.word, words)
+		return prose.NoSuch("the role "+t.role.Name+" has no selector", t.word, words)
 	case t.word == Leader && !t.role.HasLeader:
 		return fmt.Errorf("the role %s does not report a leader; select %[1]s without .leader, or %s", t.role.Name, addLeader)
 	case len(t.nodes) < least:
-		return fmt.Errorf("the role %s has %s, but %q needs at least %d", t.role.Name, harness.Counted(len(t.nodes), "node"), t.word, least)
+		return fmt.Errorf("the role %s has %s, but %q needs at least %d", t.role.Name, prose.Counted(len(t.nodes), "node"), t.word, least)
 	}
 	return nil
 }
@@ -216,12 +217,12 @@ func newUnknownName(text string, roles harness.Roles, words []string) unknownNam
 		known = append(known, r.Name)
 	}
 	if name, _, hasWord := strings.Cut(text, "."); hasWord {
-		return unknownName{harness.NoSuch("unknown role", name, known), true}
+		return unknownName{prose.NoSuch("unknown role", name, known), true}
 	}
 
 	known = append(known, without(roles.Nodes(), known)...)
-	if near := harness.Nearest(text, slices.Concat(known, words)); near != "" {
+	if near := prose.Nearest(text, slices.Concat(known, words)); near != "" {
 		return unknownName{fmt.Errorf("unknown role or node %q (did you mean %q?)", text, near), slices.Contains(known, near)}
 	}
-	return unknownName{harness.NoSuch("unknown role or node", text, known), false}
+	return unknownName{prose.NoSuch("unknown role or node", text, known), false}
 }

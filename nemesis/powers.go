@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // lacks says, for each optional interface that faults use, what a cluster without it cannot do and where that works.
@@ -27,7 +27,7 @@ var lacks = map[reflect.Type]string{
 	reflect.TypeFor[harness.ResourceLimiter](): "its CPU and memory cannot be limited; " + worksOnLinuxNodes +
 		", or, for CPU only, " + simulatedServer,
 	reflect.TypeFor[harness.ClockShifter]():   "its clocks cannot be skewed; " + worksWhenIsolated,
-	reflect.TypeFor[relocation.Node]():        "its nodes have no IP addresses of their own that could change; " + worksOnLinuxNodes + ", or " + simulatedServer,
+	reflect.TypeFor[harness.MovableNode]():    "its nodes have no IP addresses of their own that could change; " + worksOnLinuxNodes + ", or " + simulatedServer,
 	reflect.TypeFor[harness.Divisible]():      "its nodes have no separate processes; " + worksOnLinuxNodes,
 	reflect.TypeFor[harness.Staller]():        "its goroutines cannot be stalled; this fault needs " + simulatedServer,
 	reflect.TypeFor[harness.Breakpointer]():   "its nodes cannot be stopped at a call site; this fault needs " + simulatedServer,
@@ -156,7 +156,7 @@ const withoutLeader = `select nodes with "one", "minority" or a name such as "n1
 // needSize returns an error if the cluster has fewer nodes than the fault needs.
 func needSize(fault string, least int, cluster harness.Cluster) error {
 	if n := len(cluster.Nodes()); n < least {
-		return unsupported(fault, fmt.Errorf("the cluster has %s, but the fault needs at least %d", harness.Counted(n, "node"), least))
+		return unsupported(fault, fmt.Errorf("the cluster has %s, but the fault needs at least %d", prose.Counted(n, "node"), least))
 	}
 	return nil
 }

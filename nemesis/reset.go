@@ -33,7 +33,7 @@ func (r reset) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 		Heal:          func(context.Context) error { return nil },
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			n, err := hit.since(ctx, func(t harness.Traffic) int64 { return t.Resets })
-			text := fmt.Sprintf("The fault reset %s on %s.", prose.CountOrNo(int(n), "connection"), harness.Counted(len(hit.links), "link"))
+			text := fmt.Sprintf("The fault reset %s on %s.", prose.CountOrNo(int(n), "connection"), prose.Counted(len(hit.links), "link"))
 			return harness.Evidence{TookEffect: n > 0, Text: text}, err
 		},
 	}, nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -37,7 +38,7 @@ func (m member) Process(name string) (harness.Node, error) {
 	if name == "postgres" && m.role.Name == "db" {
 		return m.node, nil
 	}
-	return nil, harness.NoSuch("unknown process", name, []string{"server"})
+	return nil, prose.NoSuch("unknown process", name, []string{"server"})
 }
 
 // newShop returns a cluster with the roles of shop, led by db2.

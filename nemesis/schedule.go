@@ -12,7 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 )
 
 // maxSchedule is the size limit of a faults.jsonl in bytes, enough for hundreds of thousands of strikes. A schedule in

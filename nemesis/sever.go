@@ -56,7 +56,7 @@ func withoutWayBack(links []harness.Link) (ends [][2]string) {
 // onLinks calls do for links. verb is for the error: "block".
 func onLinks(ctx context.Context, verb string, links []harness.Link, do func(context.Context, []harness.Link) error) error {
 	if err := do(ctx, links); err != nil {
-		return fmt.Errorf("%s %s: %w", verb, harness.Counted(len(links), "link"), err)
+		return fmt.Errorf("%s %s: %w", verb, prose.Counted(len(links), "link"), err)
 	}
 	return nil
 }
@@ -85,15 +85,15 @@ func heldSince(before, now map[harness.Link]harness.Traffic, c cut, kept string)
 	}
 	held, on := sum(c.links)
 	if held == 0 {
-		return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", kept, harness.Counted(len(c.links), "partitioned link"))}
+		return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", kept, prose.Counted(len(c.links), "partitioned link"))}
 	}
 
-	text := fmt.Sprintf("The fault %s %s of traffic on %s.", kept, harness.Size(held), prose.SomeOf(on, len(c.links), "partitioned link"))
+	text := fmt.Sprintf("The fault %s %s of traffic on %s.", kept, prose.Size(held), prose.SomeOf(on, len(c.links), "partitioned link"))
 	if len(c.flows) > 1 {
 		var senders []string
 		for _, f := range c.flows {
 			if from, _ := sum(f.links); from > 0 {
-				senders = append(senders, fmt.Sprintf("%s came from %s", harness.Size(from), f.from))
+				senders = append(senders, fmt.Sprintf("%s came from %s", prose.Size(from), f.from))
 			}
 		}
 		text += " Of the " + kept + " traffic, " + strings.Join(senders, ", and ") + "."

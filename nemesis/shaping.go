@@ -65,7 +65,7 @@ func shape(ctx context.Context, cluster harness.Cluster, rng *rand.Rand, targets
 		return shaped{}, fmt.Errorf("cannot read link traffic counters: %w", err)
 	}
 	if err := hit.Shape(ctx, hit.links, s); err != nil {
-		return shaped{}, fmt.Errorf("cannot apply traffic shaping to %s: %w", harness.Counted(len(hit.links), "link"), err)
+		return shaped{}, fmt.Errorf("cannot apply traffic shaping to %s: %w", prose.Counted(len(hit.links), "link"), err)
 	}
 	return hit, nil
 }
@@ -89,7 +89,7 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 	if err != nil {
 		return harness.Injection{}, err
 	}
-	links := harness.Counted(len(hit.links), "link")
+	links := prose.Counted(len(hit.links), "link")
 	subject := prose.And(hit.nodes)
 	if hit.sides != nil {
 		subject = "the links between " + subject
@@ -111,7 +111,7 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 			if n == 0 {
 				return harness.Evidence{Text: fmt.Sprintf("The fault %s no traffic on %s.", seen, links)}, err
 			}
-			return harness.Evidence{TookEffect: true, Text: fmt.Sprintf("The fault %s %s of traffic on %s.", seen, harness.Size(n), links)}, err
+			return harness.Evidence{TookEffect: true, Text: fmt.Sprintf("The fault %s %s of traffic on %s.", seen, prose.Size(n), links)}, err
 		},
 	}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // cutSites splits the argument of a fault into the part before its call sites and the sites, which are nil if there are none.
@@ -55,7 +56,7 @@ func namedSites(sites []string) []string {
 // someSites names one or two sites, and counts more.
 func someSites(sites []string, conjunction string) string {
 	if len(sites) > 2 {
-		return harness.Counted(len(sites), "call site")
+		return prose.Counted(len(sites), "call site")
 	}
 	return strings.Join(sites, " "+conjunction+" ")
 }

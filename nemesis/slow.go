@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // SlowDelay is the default delay of [Slow].
@@ -20,7 +21,7 @@ func Slow(targets Targets, delay time.Duration) harness.Fault {
 	return lasting{
 		targets: targets, name: withAmount("slow", targets, delay.String(), SlowDelay.String()),
 		shaping: harness.Shaping{Delay: delay, Jitter: delay / 2},
-		done:    fmt.Sprintf("slowed by %s ± %s", harness.HowLong(delay), harness.HowLong(delay/2)),
+		done:    fmt.Sprintf("slowed by %s ± %s", prose.HowLong(delay), prose.HowLong(delay/2)),
 	}
 }
 

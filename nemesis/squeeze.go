@@ -121,13 +121,13 @@ func (s squeeze) on(ctx context.Context, v victim, before harness.Pressure) (pre
 		periods := max(now.Periods-before.Periods, 0)
 		pressed = periods > 0
 		parts = append(parts, fmt.Sprintf("Node %s was CPU-throttled for a total of %s in %s.", v.Name(),
-			harness.HowLong(max(now.Throttled-before.Throttled, 0)), harness.Counted(int(periods), "scheduler period")))
+			prose.HowLong(max(now.Throttled-before.Throttled, 0)), prose.Counted(int(periods), "scheduler period")))
 	}
 	if s.left.Memory > 0 {
 		failures := max(now.Failures-before.Failures, 0)
 		inForce := now.Limit > 0 && now.Limit <= s.left.Memory
 		pressed = pressed || failures > 0 || inForce && now.Memory >= now.Limit*9/10
-		usage := fmt.Sprintf("Node %s was using %s of its %s memory limit", v.Name(), harness.Size(now.Memory), harness.Size(now.Limit))
+		usage := fmt.Sprintf("Node %s was using %s of its %s memory limit", v.Name(), prose.Size(now.Memory), prose.Size(now.Limit))
 		if failures > 0 { // the count is a lower bound, so zero is not reported
 			usage += ", and hit the limit at least " + prose.Times(int(failures))
 		}

@@ -79,7 +79,7 @@ func (s stall) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 
 	return harness.Injection{
 		Nodes:         names(chosen),
-		Detail:        fmt.Sprintf("%s stalled for up to %s at %s", prose.And(names(chosen)), harness.HowLong(longest), where),
+		Detail:        fmt.Sprintf("%s stalled for up to %s at %s", prose.And(names(chosen)), prose.HowLong(longest), where),
 		Effects:       history.Effects{Stalls: true},
 		Sites:         active.counts,
 		Prerequisites: onWrites,
@@ -115,7 +115,7 @@ func (s stall) evidence(counts map[string]int) harness.Evidence {
 	switch {
 	case len(sites) > listed:
 		sentences = append(sentences, fmt.Sprintf("Goroutines stalled %s at %s, most often at %s.",
-			prose.Times(total), harness.Counted(len(sites), "call site"), prose.And(busiest)))
+			prose.Times(total), prose.Counted(len(sites), "call site"), prose.And(busiest)))
 	case len(sites) > 0:
 		sentences = append(sentences, "Goroutines stalled at "+prose.And(busiest)+".")
 	case s.sites == nil:

@@ -14,9 +14,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/virtual"
 	"github.com/capsize-dev/capsize/workloads"
@@ -53,7 +53,7 @@ func (s *sharedStore) Read(ctx context.Context, key string) (value int64, found 
 	}
 	text := padding.Remove(ctx, stored)
 	if value, err = strconv.ParseInt(text, 10, 64); err != nil {
-		value = substitute.For(ctx, text, padding.Corrupt)
+		value = padding.Substitute(ctx, text, padding.Corrupt)
 	}
 	return value, true, 0, nil
 }
@@ -203,7 +203,7 @@ func TestDataParametersWithoutAnEffectAreRefused(t *testing.T) {
 		{workloads.Register(), "value-size=60001", "must be an integer from 1 to 60000"},
 		{workloads.Register(), "ops-per-key=0", "must be an integer from 1"},
 	} {
-		tuning, _ := harness.ParseTuning(c.tuning)
+		tuning, _ := record.ParseTuning(c.tuning)
 		_, err := harness.Plan(harness.Test{Target: storeTarget{}, Workload: c.workload, Tuning: tuning})
 		if !errors.Is(err, harness.ErrRefused) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s with %s: %v", c.workload.Name, c.tuning, err)

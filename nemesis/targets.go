@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Targets says which nodes a fault affects: one of the constants, or [Only] the named nodes. A fault chooses among the
@@ -176,9 +177,9 @@ func leader(ctx context.Context, cluster harness.Cluster, rng *rand.Rand) (harne
 		}
 		if last != nil {
 			return nil, fmt.Errorf("%w: no leader was found within %s (last error: %w)",
-				harness.ErrNoCandidate, harness.HowLong(leaderPatience), last)
+				harness.ErrNoCandidate, prose.HowLong(leaderPatience), last)
 		}
-		return nil, fmt.Errorf("%w: no leader was found within %s", harness.ErrNoCandidate, harness.HowLong(leaderPatience))
+		return nil, fmt.Errorf("%w: no leader was found within %s", harness.ErrNoCandidate, prose.HowLong(leaderPatience))
 	}
 }
 

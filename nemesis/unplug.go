@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Unplug cuts the power of nodes: they are killed, and lose their unsynced writes and their /dev/shm. The heal restarts them.
@@ -97,12 +98,12 @@ func (u unplug) injectAt(ctx context.Context, cluster harness.Cluster, rng *rand
 		return harness.Injection{}, undone(ctx, err, func(ctx context.Context) error { return restart(ctx, killed) })
 	}
 
-	detail := fmt.Sprintf("lost power, which discarded %s of unsynced writes", harness.Size(lost.Load()))
+	detail := fmt.Sprintf("lost power, which discarded %s of unsynced writes", prose.Size(lost.Load()))
 	if u.freezesFirst {
-		detail = "froze for " + harness.HowLong(freezeTime) + " and " + detail
+		detail = "froze for " + prose.HowLong(freezeTime) + " and " + detail
 	}
 	if entries := lostEntries(killed); entries > 0 {
-		detail += " and " + harness.Counted(entries, "directory change")
+		detail += " and " + prose.Counted(entries, "directory change")
 	}
 	injection := ended(killed, detail)
 	injection.Effects.LosesUnsynced = true

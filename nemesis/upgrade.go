@@ -181,7 +181,7 @@ func awaitNewVersion(ctx context.Context, v victim) string {
 			return fmt.Sprintf("%s and exited with the status %q.", started, now.How)
 		}
 		if !harness.Wait(ctx, servingInterval) {
-			return fmt.Sprintf("%s and was not ready within %s.", started, harness.HowLong(servingTimeout))
+			return fmt.Sprintf("%s and was not ready within %s.", started, prose.HowLong(servingTimeout))
 		}
 	}
 }

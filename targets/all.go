@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 	"github.com/capsize-dev/capsize/targets/local"
@@ -20,7 +21,7 @@ func All() []harness.Target {
 
 // ByName returns the target of that name, or an error that says which is nearest.
 func ByName(name string) (harness.Target, error) {
-	return harness.Find("target", name, All(), harness.Target.Name)
+	return prose.Find("target", name, All(), harness.Target.Name)
 }
 
 // Services returns the services that this program can run instead of its command line, for local.Main: the servers of

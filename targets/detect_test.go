@@ -13,10 +13,10 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/capsize-dev/capsize/internal/compose/detect"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/detect"
 )
 
 func protocolOf(t *testing.T, l net.Listener) string {

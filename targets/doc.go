@@ -1,46 +1,28 @@
-// Package targets lists the built-in systems under test. Its subdirectories hold three kinds of packages.
+// Package targets lists the built-in systems under test. Its subdirectories hold those systems, and the ways to
+// describe another.
 //
 // # Systems under test
 //
-// A target describes how to start one system in one configuration, and which guarantees that configuration promises. Other
-// configurations of the same system (such as a different read mode) and planted bugs are separate targets.
+// A target describes how to start one system in one configuration, and which guarantees that configuration promises.
+// Other configurations of the same system (such as a different read mode) and planted bugs are separate targets.
 //
-//   - The datastores, such as etcd and redis, run real servers. Package internal/builtin lists them. The SQL datastores share package
-//     sqlclient.
+//   - The datastores, such as etcd and redis, run real servers. Package targets/internal/builtin lists them.
 //   - raft (a store built on hashicorp/raft) and lww (a last-writer-wins store) are compiled into capsize.
-//   - program turns a user's server command or Compose project into a target.
 //
-// A datastore declares its protocol once, with an internal/product.Family. A user's cluster of that datastore gets this protocol, and a
-// built-in target adds an internal/datastore.Layout. To add a datastore, write a package below this one and add a line to
-// internal/builtin. Any other target needs a line in [All] and, if its nodes are processes of the capsize binary, in [Services].
+// A datastore declares its protocol once. A user's cluster of that datastore gets this protocol, and a built-in target
+// adds a layout, as package internal/datastore describes. To add a datastore, write a package below this one and add a
+// line to targets/internal/builtin. Any other target needs a line in [All] and, if its nodes are processes of the
+// capsize binary, in [Services].
 //
-// # Runtimes
+// # Describing a system
 //
-// A runtime decides where nodes run and how faults are injected into them.
+//   - program turns a plan's command, image, roles or Compose project into a target.
+//   - nodes has the Spec that describes servers in Go, and runs such a cluster on any host.
+//   - containers turns a Spec into a target, whose nodes run in Docker, in Linux namespaces or in deterministic
+//     simulation.
+//   - local runs Go services as child processes of the capsize binary, connected through TCP proxies.
+//   - virtual runs Go services in deterministic simulation, all in one process.
 //
-//   - local runs nodes as child processes of the capsize binary, connected through TCP proxies.
-//   - native runs installed servers in Linux namespaces.
-//   - containers runs servers in Docker.
-//   - virtual runs Go services in a deterministic simulation, all in one process.
-//   - internal/lockstep runs unmodified Go servers in that simulation, one process for each node. Its supervisor runs programs in any
-//     other language there.
-//
-// Package nodes contains what native, containers and lockstep share, including the Spec that describes a cluster. Both simulations use
-// the network in internal/simnet. Package internal/gobuild compiles the servers that are given as Go packages.
-//
-// # Code that runs inside nodes
-//
-// These packages are compiled into cmd/capsize-node, a small program that runs on every native or container node.
-//
-//   - containers/agent/server is the agent, which injects faults on its node. Package containers/agent is its client.
-//   - containers/agent/clock skews the wall clock of other processes.
-//   - native/disk is a file system that simulates power loss.
-//   - native/hub sets up the namespaces of native nodes.
-//   - nodes/router forwards client connections to the leader.
-//   - program/spawner starts a user's client processes.
-//   - The module's internal/deploy/bridge carries the messages of a Maelstrom node. Package program/internal/maelstrom has its clients.
-//
-// Package internal/nodeprogram finds or builds that program, and the module's internal/deploy/nodemain lists its services.
-//
-// A simulated node has no such program. Package internal/lockstep/guest is compiled into its server instead.
+// The hosts other than Docker are in internal/runtimes and internal/simulation. What runs on the nodes is in
+// internal/node.
 package targets

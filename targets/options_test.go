@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers"
@@ -41,9 +42,9 @@ func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
 		if err != nil || target.Name() != c.Target {
 			t.Fatalf("%s: got %v, %v", c.Target, target, err)
 		}
-		name, _ := harness.SplitOptions(c.Target)
+		name, _ := record.SplitOptions(c.Target)
 		plain, _ := builtIn.Target(name)
-		tuning, _ := harness.ParseTuning(c.Tuning)
+		tuning, _ := record.ParseTuning(c.Tuning)
 
 		if without := configurationOf(plain, tuning); !strings.Contains(without, c.Replaced) {
 			t.Errorf("%s lacks %q:\n%s", name, c.Replaced, without)

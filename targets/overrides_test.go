@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/targets"
 )
@@ -26,7 +27,7 @@ func named(t *testing.T, fullName string) harness.Target {
 func TestOptionsRestoreTheVendorsTimeouts(t *testing.T) {
 	for _, target := range targets.All() {
 		own := harness.AboutOf(target)
-		defaults := harness.Options{}
+		defaults := record.Options{}
 		for _, o := range own.Overrides {
 			if o.Default == "" || o.Value == o.Default {
 				t.Errorf("%s lists %s", target.Name(), o)

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -15,4 +16,4 @@ type declaredChecker struct {
 func (c declaredChecker) Accesses() history.Accesses { return c.accesses }
 
 // Convergence implements [harness.Replicated].
-func (c declaredChecker) Convergence() harness.Checker { return harness.Convergence(c.Checker) }
+func (c declaredChecker) Convergence() harness.Checker { return consistency.Convergence(c.Checker) }

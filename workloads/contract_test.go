@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	runs "github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	runs "github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -293,6 +294,6 @@ func TestTheCheckKeepsSecrets(t *testing.T) {
 		test.Env = []string{"CONTRACT_TOKEN"}
 	})
 	if len(run.LeftOut) != 1 || strings.Contains(run.LeftOut[0].Response, "hun") || !strings.Contains(run.LeftOut[0].Response, "{env") {
-		t.Errorf("left out %+v (%v)", []harness.Omission(run.LeftOut), run.err)
+		t.Errorf("left out %+v (%v)", []record.Omission(run.LeftOut), run.err)
 	}
 }

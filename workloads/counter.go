@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/gen"
 )
 
@@ -194,5 +195,5 @@ func neverCaughtUp(c *linearizable.Counterexample, base, low *linearizable.Opera
 		}
 		return amount(&op) >= growthBetween(c, nil, &op).least
 	}
-	return len(final) > 0 && !slices.ContainsFunc(slices.Concat(final, harness.Spread(later, maxLaterReads)), caughtUp)
+	return len(final) > 0 && !slices.ContainsFunc(slices.Concat(final, consistency.Spread(later, maxLaterReads)), caughtUp)
 }

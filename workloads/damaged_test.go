@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/workloads"
@@ -98,7 +99,7 @@ func judgeAs(t *testing.T, w harness.Workload, h history.History, format string)
 		checker = model.Checker(harness.Budget{})
 	}
 
-	ctx := harness.CheckOptions{SkipPower: true, VerdictOnly: true}.With(t.Context())
+	ctx := consistency.CheckOptions{SkipPower: true, VerdictOnly: true}.With(t.Context())
 	res := harness.Judge(ctx, harness.Recorded{History: h}, checker, harness.Budget{})
 	a := res.Accounting
 	if a.Checked+a.Indeterminate+a.Failed+a.Malformed+a.Unchecked != res.Ops.Total {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -103,7 +104,7 @@ func TestIndeterminateIncrementsLeaveTheDetectionPower(t *testing.T) {
 
 	h := inTurn(append(pairs, finalRead("n1", total), finalRead("n2", total))...)
 	v, err := w.Checker.Check(t.Context(), h)
-	if power := v.Power(t.Context(), h); err != nil || v.Validity != harness.Valid || power.Noticed[harness.LostWrite] != 1 {
+	if power := v.Power(t.Context(), h); err != nil || v.Validity != harness.Valid || power.Noticed[consistency.LostWrite] != 1 {
 		t.Errorf("%s with the power %v: %s, %v", v.Validity, power.Noticed, v.Reason, err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -130,8 +131,8 @@ func TestAConsumerGroupMustResumeAtItsCommittedOffsets(t *testing.T) {
 	runLog(t, &logServer{}, test, harness.Valid)
 
 	for want, resume := range map[string]func(int64) int64{
-		logs.CommittedTwice: func(committed int64) int64 { return committed - 1 },
-		harness.LostWrite:   func(committed int64) int64 { return committed + 5 },
+		logs.CommittedTwice:   func(committed int64) int64 { return committed - 1 },
+		consistency.LostWrite: func(committed int64) int64 { return committed + 5 },
 	} {
 		res := runLog(t, &logServer{group: consumerGroup{resume: resume}}, test, harness.Invalid)
 		if !slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return f.Name == want }) {

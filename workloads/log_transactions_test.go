@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -34,7 +35,7 @@ func TestTransactionsOfLogsMustBeAtomic(t *testing.T) {
 		"an abort":                   {func(int) (int, error) { return 0, harness.ErrAbandoned }, ""},
 		"a timeout after the commit": {func(records int) (int, error) { return records, timeout }, ""},
 		"an abort keeps a record":    {func(int) (int, error) { return 1, harness.ErrAbandoned }, logs.AbortedRead},
-		"a timeout keeps a record":   {func(int) (int, error) { return 1, timeout }, harness.LostWrite},
+		"a timeout keeps a record":   {func(int) (int, error) { return 1, timeout }, consistency.LostWrite},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test := harness.Test{Workload: workloads.LogTransactions(), Rate: 300, FailFast: c.want == ""}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/logs"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -46,7 +47,7 @@ func TestALogMayStartAgainOnlyAfterAWipeOfAMajority(t *testing.T) {
 	rec := *runLog(t, s, harness.Test{Rate: 300}, harness.Invalid).Recorded
 
 	res := judgeLog(t, rec, harness.Linearizable, harness.OrderedLog)
-	if lost := res.Findings[0]; lost.Name != harness.LostWrite || !strings.Contains(res.Reason, "promises ordered-log") {
+	if lost := res.Findings[0]; lost.Name != consistency.LostWrite || !strings.Contains(res.Reason, "promises ordered-log") {
 		t.Errorf("%s: %s", lost.Name, res.Reason)
 	}
 

@@ -13,12 +13,13 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-// record makes calls one after the other on a correct store, and returns what a run would have recorded.
-func record(t *testing.T, w harness.Workload, calls []harness.Call, workers func(i int) int) history.History {
+// recordCalls makes calls one after the other on a correct store, and returns what a run would have recorded.
+func recordCalls(t *testing.T, w harness.Workload, calls []harness.Call, workers func(i int) int) history.History {
 	t.Helper()
 	var h history.History
 	client := newStore()
@@ -59,7 +60,7 @@ func TestEveryWorkloadWouldShowViolations(t *testing.T) {
 		for _, more := range drain(t, final, 10) {
 			all = append(all, more...)
 		}
-		h := record(t, w, all, func(i int) int { return i % 10 })
+		h := recordCalls(t, w, all, func(i int) int { return i % 10 })
 		for i := loaded; i < len(all); i++ {
 			h.Pairs[i].Final = true
 		}
@@ -113,7 +114,7 @@ func TestNamesDoNotSayWhatADatatypeDoes(t *testing.T) {
 			}
 			h.Pairs = append(h.Pairs, p)
 		}
-		info := harness.RunInfo{Schema: harness.RunSchema, Nodes: []string{""}, Kinds: names[:]}
+		info := harness.RunInfo{Schema: record.RunSchema, Nodes: []string{""}, Kinds: names[:]}
 		res := harness.Judge(t.Context(), harness.Recorded{Info: info, History: h}, length.Checker(harness.Budget{}), harness.Budget{})
 		if res.Verdict != harness.Valid || res.Noticed["stale read"] < 0.9 {
 			t.Errorf("%s and %s: %s: %s; noticed %v", put, count, res.Verdict, res.Reason, res.Noticed)
@@ -147,8 +148,8 @@ func TestARunThatCouldNotShowAViolationIsUnknown(t *testing.T) {
 		for i := range calls {
 			calls[i] = c.call(i)
 		}
-		h := record(t, c.workload, calls, func(i int) int { return i % 10 })
-		info := harness.RunInfo{Schema: harness.RunSchema, Nodes: []string{""}, Kinds: []string{calls[0].F, "read"}}
+		h := recordCalls(t, c.workload, calls, func(i int) int { return i % 10 })
+		info := harness.RunInfo{Schema: record.RunSchema, Nodes: []string{""}, Kinds: []string{calls[0].F, "read"}}
 		res := harness.Judge(t.Context(), harness.Recorded{Info: info, History: h}, c.workload.Checker, harness.Budget{})
 		if res.Verdict != harness.Unknown || !strings.Contains(res.Reason, c.say) {
 			t.Errorf("%s: %s: %s", name, res.Verdict, res.Reason)
@@ -163,7 +164,7 @@ func TestPowerIsMeasuredWhereNothingWentWrong(t *testing.T) {
 		op("write", "x", int64(1)), op("write", "x", int64(2)), op("read", "x", nil),
 		op("write", "y", int64(3)), op("read", "y", nil),
 	}
-	stale := record(t, w, calls, func(int) int { return 0 })
+	stale := recordCalls(t, w, calls, func(int) int { return 0 })
 	stale.Pairs[2].Output = int64(1)
 	other := harness.CheckerFunc("other", harness.Linearizable, func(context.Context, history.History) (harness.Verdict, error) {
 		return harness.Verdict{Validity: harness.Valid}, nil
@@ -178,7 +179,7 @@ func TestPowerIsMeasuredWhereNothingWentWrong(t *testing.T) {
 		"a promise is broken":            {harness.Linearizable, stale, w.Checker, harness.Invalid, nil},
 		"one key has an allowed finding": {harness.Nothing, stale, w.Checker, harness.Allowed, map[string]float64{"lost write": 1, "stale read": 1}},
 		"every key has one":              {harness.Nothing, history.History{Pairs: stale.Pairs[:3]}, w.Checker, harness.Allowed, nil},
-		"the checker knows no violation": {harness.Linearizable, record(t, w, calls, func(int) int { return 0 }), other, harness.Valid, nil},
+		"the checker knows no violation": {harness.Linearizable, recordCalls(t, w, calls, func(int) int { return 0 }), other, harness.Valid, nil},
 	} {
 		rec := harness.Recorded{History: c.history, Info: harness.RunInfo{Promises: []harness.Guarantee{c.promises}}}
 		res := harness.Judge(t.Context(), rec, c.checker, harness.Budget{})

@@ -11,8 +11,11 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -26,7 +29,7 @@ func eachWorkload(t *testing.T, test func(*testing.T, harness.Workload)) {
 
 func TestEveryOperationDeclaresItsAccess(t *testing.T) {
 	eachWorkload(t, func(t *testing.T, w harness.Workload) {
-		declared := harness.AccessesOf(w.Checker)
+		declared := consistency.AccessesOf(w.Checker)
 		for _, p := range validHistory(t, w, 100).Pairs {
 			if declared[p.F] == 0 {
 				t.Fatalf("%s has no access", p.F)
@@ -41,7 +44,7 @@ func TestRenamingOperationsChangesNoVerdictOrMetric(t *testing.T) {
 	}
 	eachWorkload(t, func(t *testing.T, w harness.Workload) {
 		h := validHistory(t, w, 500) // with fewer calls, a run of leases is always inconclusive
-		same, others := renamings(harness.AccessesOf(w.Checker))
+		same, others := renamings(consistency.AccessesOf(w.Checker))
 		seen := map[harness.Validity]bool{}
 		for name, happen := range incidents {
 			rec := partitionedRun(w, h)
@@ -50,7 +53,7 @@ func TestRenamingOperationsChangesNoVerdictOrMetric(t *testing.T) {
 			seen[want.Verdict] = true
 
 			for _, names := range testtier.Quick(others[:1], others) {
-				if diff := cmp.Diff(want, names.judge(t, w, rec), cmpopts.IgnoreUnexported(report.Reading{})); diff != "" {
+				if diff := cmp.Diff(want, names.judge(t, w, rec), cmpopts.IgnoreUnexported(runreport.Reading{})); diff != "" {
 					t.Errorf("%s, renamed as %v:\n%s", name, names, diff)
 				}
 			}
@@ -73,7 +76,7 @@ func partitionedRun(w harness.Workload, h history.History) harness.Recorded {
 		Began: end / 3, Start: end / 3, Heal: 2 * end / 3, End: 2 * end / 3, Effects: history.Effects{Partitions: true},
 	}}
 	info := harness.RunInfo{
-		Schema: harness.RunSchema, Status: "done", Target: "db", Nodes: []string{"n1", "n2", "n3"}, Concurrency: load(0).Workers,
+		Schema: record.RunSchema, Status: "done", Target: "db", Nodes: []string{"n1", "n2", "n3"}, Concurrency: load(0).Workers,
 		Kinds: w.Kinds, TimeLimit: end, LoadEnd: end, FinalStart: end, Recovered: true,
 	}
 	return harness.Recorded{Info: info, History: h}
@@ -150,9 +153,9 @@ type conclusions struct {
 	Findings  []string
 	Coverage  map[string]bool
 	Available *float64
-	Faults    []harness.FaultResult
+	Faults    []record.FaultResult
 	Power     harness.Power
-	Metrics   map[string]report.Reading
+	Metrics   map[string]runreport.Reading
 }
 
 func (names renaming) judge(t *testing.T, w harness.Workload, rec harness.Recorded) conclusions {
@@ -166,16 +169,16 @@ func (names renaming) judge(t *testing.T, w harness.Workload, rec harness.Record
 		rec.Info.Kinds = append(rec.Info.Kinds, names[f])
 	}
 	// The search for weaker guarantees of a queue or a lock runs until a deadline, so its result would vary.
-	ctx := harness.CheckOptions{VerdictOnly: true}.With(t.Context())
+	ctx := consistency.CheckOptions{VerdictOnly: true}.With(t.Context())
 	res := harness.Judge(ctx, rec, checker, harness.Budget{})
 
-	in, err := report.Gather(res)
+	in, err := runreport.Gather(res)
 	if err != nil {
 		t.Fatal(err)
 	}
-	compared := &report.Compared{Target: res.Target}
+	compared := &comparereport.Compared{Target: res.Target}
 	compared.Add(in)
-	comparison := report.Comparison{Targets: []*report.Compared{compared}}
+	comparison := comparereport.Comparison{Targets: []*comparereport.Compared{compared}}
 	comparison.Finish()
 
 	c := conclusions{
@@ -207,7 +210,7 @@ func (c translator) Check(ctx context.Context, h history.History) (harness.Verdi
 
 func (c translator) Accesses() history.Accesses {
 	accesses := history.Accesses{}
-	for f, access := range harness.AccessesOf(c.Checker) {
+	for f, access := range consistency.AccessesOf(c.Checker) {
 		accesses[c.names[f]] = access
 	}
 	return accesses

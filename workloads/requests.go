@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/gen"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Requests is the workload of a [harness.Application] that has only named requests. It has no calls of its own, because a run adds
@@ -40,6 +41,6 @@ func checkRequests(_ context.Context, h history.History) (harness.Verdict, error
 	}
 
 	reason := fmt.Sprintf("%s of %s succeeded; the data in the responses was not checked",
-		harness.Number(succeeded), harness.Counted(len(h.Pairs), "request"))
+		prose.Number(succeeded), prose.Counted(len(h.Pairs), "request"))
 	return harness.Verdict{Validity: harness.Valid, Reason: reason, Ops: succeeded}, nil
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const subkeysName = "subkeys"
@@ -92,7 +94,7 @@ func (s *subkeyHistory) add(p *history.Pair) error {
 	case p.Input != nil && !linearizable.Same(p.Input, key):
 		return fmt.Errorf("it requested the key %s, but returned the key %s", linearizable.Spell(p.Input), linearizable.Spell(key))
 	case len(s.reads) > 0 && len(rows) != len(s.reads[0].rows):
-		return fmt.Errorf("it returned %s, but operation %d returned %d", harness.Counted(len(rows), "row"), s.reads[0].Index,
+		return fmt.Errorf("it returned %s, but operation %d returned %d", prose.Counted(len(rows), "row"), s.reads[0].Index,
 			len(s.reads[0].rows))
 	}
 	s.reads = append(s.reads, subkeyRead{p, rows})
@@ -188,7 +190,7 @@ func checkSubkeys(_ context.Context, h history.History) (harness.Verdict, error)
 	for _, a := range []harness.Anomaly{holes, phantoms} {
 		if a.Count > 0 {
 			a.Of = len(parsed.reads)
-			a.Summary = fmt.Sprintf("%s of %s %s", harness.Number(a.Count), harness.Counted(a.Of, "read"), a.Summary)
+			a.Summary = fmt.Sprintf("%s of %s %s", prose.Number(a.Count), prose.Counted(a.Of, "read"), a.Summary)
 			v.Anomalies = append(v.Anomalies, a)
 		}
 	}
@@ -201,7 +203,7 @@ func checkSubkeys(_ context.Context, h history.History) (harness.Verdict, error)
 		v.Reason = "no read found more than the first row of its key, so none could have missed an earlier row"
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("every read that found a row also found all earlier rows (%s)", harness.Counted(len(parsed.reads), "read"))
+		v.Reason = fmt.Sprintf("every read that found a row also found all earlier rows (%s)", prose.Counted(len(parsed.reads), "read"))
 	}
 	return v, nil
 }
@@ -238,7 +240,7 @@ func addWrongRead(a *harness.Anomaly, r subkeyRead, write *history.Pair, problem
 		a.Witness = witness
 		a.Impossible = r.Index
 	}
-	if harness.WorthProving(a.Count) {
+	if consistency.WorthProving(a.Count) {
 		a.Proofs = append(a.Proofs, proof)
 	}
 	a.Count++

@@ -9,6 +9,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/gen"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Tests is the workload of a Compose project that has its own test commands. Each operation is one execution of a command, whose name is
@@ -48,7 +49,7 @@ func countTests(_ context.Context, h history.History) (harness.Verdict, error) {
 	}
 	return harness.Verdict{
 		Validity: harness.Valid,
-		Reason:   fmt.Sprintf("%s of %s succeeded", harness.Number(succeeded), harness.Counted(len(h.Pairs), "test command")),
+		Reason:   fmt.Sprintf("%s of %s succeeded", prose.Number(succeeded), prose.Counted(len(h.Pairs), "test command")),
 		Ops:      len(h.Pairs),
 		Phrases:  map[string]harness.Phrase{testcommand.Operation: {Text: "ran {key}"}},
 	}, nil

@@ -9,8 +9,10 @@ import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/gen"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const generate = "generate"
@@ -104,8 +106,8 @@ func checkUniqueIDs(ctx context.Context, h history.History) (harness.Verdict, er
 	v.Phrases = map[string]harness.Phrase{generate: {Text: "generated the ID {output}"}}
 	switch {
 	case duplicate.Count > 0:
-		duplicate.Summary = fmt.Sprintf("%s of %s duplicated an earlier ID", harness.Number(duplicate.Count),
-			harness.Counted(duplicate.Of, "ID"))
+		duplicate.Summary = fmt.Sprintf("%s of %s duplicated an earlier ID", prose.Number(duplicate.Count),
+			prose.Counted(duplicate.Of, "ID"))
 		v.Validity = harness.Invalid
 		v.Reason = duplicate.Summary
 		v.Anomalies = []harness.Anomaly{duplicate}
@@ -113,7 +115,7 @@ func checkUniqueIDs(ctx context.Context, h history.History) (harness.Verdict, er
 		v.Reason = "fewer than two IDs were generated, so there could be no duplicates"
 	default:
 		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("all %s are unique", harness.Counted(duplicate.Of, "ID"))
+		v.Reason = fmt.Sprintf("all %s are unique", prose.Counted(duplicate.Of, "ID"))
 		v.Plant = func(op int) []harness.Violation { return plantDuplicateID(ctx, h, op) }
 	}
 	return v, nil
@@ -125,7 +127,7 @@ func plantDuplicateID(ctx context.Context, h history.History, op int) []harness.
 	if again.Outcome != history.OK {
 		return nil
 	}
-	return []harness.Violation{{Kind: harness.Duplicate, Try: func() harness.Planted {
+	return []harness.Violation{{Kind: consistency.Duplicate, Try: func() harness.Planted {
 		for _, earlier := range slices.Backward(h.Pairs[:op]) {
 			if earlier.Outcome != history.OK || earlier.Key != again.Key {
 				continue
@@ -154,7 +156,7 @@ func addDuplicateID(a *harness.Anomaly, earlier, again *history.Pair) {
 		a.Witness = []history.Pair{*earlier, *again}
 		a.Impossible = again.Index
 	}
-	if harness.WorthProving(a.Count) {
+	if consistency.WorthProving(a.Count) {
 		a.Proofs = append(a.Proofs, harness.Proof{
 			Wrong: again.Index, Ops: []int{earlier.Index, again.Index}, Key: again.Key, Explanation: explanation,
 		})

@@ -20,7 +20,7 @@ import (
 	"context"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -57,7 +57,7 @@ type Present struct{}
 type Steps func(all []Step, p *history.Pair) ([]Step, error)
 
 // Checker returns the checker of [harness.Converges] for the objects that the steps are about.
-func Checker(steps Steps) harness.Checker { return checker{steps: steps} }
+func Checker(steps Steps) consistency.Checker { return checker{steps: steps} }
 
 type checker struct {
 	steps       Steps
@@ -65,23 +65,23 @@ type checker struct {
 }
 
 // OnOneNode returns the checker for a system that has one copy, or keeps its copies behind one node as an application with a cache does.
-func (c checker) OnOneNode() harness.Checker { return checker{steps: c.steps, allowSingle: true} }
+func (c checker) OnOneNode() consistency.Checker { return checker{steps: c.steps, allowSingle: true} }
 
 func (checker) Name() string { return "converges" }
 
-func (checker) Guarantee() harness.Guarantee { return harness.Converges }
+func (checker) Guarantee() consistency.Guarantee { return consistency.Converges }
 
-func (c checker) Check(_ context.Context, h history.History) (harness.Verdict, error) {
+func (c checker) Check(_ context.Context, h history.History) (consistency.Verdict, error) {
 	r := reader{steps: c.steps, byKey: map[string]*object{}, allowSingle: c.allowSingle}
 	if missing, err := r.read(h); err != nil || missing != "" {
-		return harness.Verdict{Reason: missing}, err
+		return consistency.Verdict{Reason: missing}, err
 	}
 	return r.verdict(), nil
 }
 
 // The names of what can be wrong. All but the first are also those of a history that is not linearizable.
 const (
-	divergence       = harness.Divergence
+	divergence       = consistency.Divergence
 	lostWrite        = "lost write"
 	abortedRead      = "aborted read"
 	phantomRead      = "phantom read"

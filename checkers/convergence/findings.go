@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // findings are what is wrong, with the first example of each name.
 type findings struct {
 	*reader
-	all       []harness.Anomaly
+	all       []consistency.Anomaly
 	differing int      // objects that were not the same on all replicas
 	undecided []string // the keys of those that may differ only because of an operation without an answer
 
@@ -27,12 +28,12 @@ type findings struct {
 // note counts something wrong. Its example has the others, which prove it, and a sentence.
 func (f *findings) note(name string, wrong *step, others []*step, sentence string, elements ...any) {
 	f.differs = f.differs || name == divergence
-	focus := harness.Focus{Elements: slices.DeleteFunc(slices.Clone(elements), func(e any) bool { return e == nil })}
-	at := slices.IndexFunc(f.all, func(a harness.Anomaly) bool { return a.Name == name })
+	focus := consistency.Focus{Elements: slices.DeleteFunc(slices.Clone(elements), func(e any) bool { return e == nil })}
+	at := slices.IndexFunc(f.all, func(a consistency.Anomaly) bool { return a.Name == name })
 	if at < 0 {
 		at = len(f.all)
-		a := harness.Anomaly{
-			Name: name, Guarantee: harness.Converges, Key: f.object.key, Explanation: words.Upper(sentence) + ".",
+		a := consistency.Anomaly{
+			Name: name, Guarantee: consistency.Converges, Key: f.object.key, Explanation: words.Upper(sentence) + ".",
 			Impossible: wrong.op.Index, Focus: focus,
 		}
 		shortened := false
@@ -47,8 +48,8 @@ func (f *findings) note(name string, wrong *step, others []*step, sentence strin
 		f.all = append(f.all, a)
 	}
 	a := &f.all[at]
-	if a.Wrong = append(a.Wrong, wrong.op.Index); harness.WorthProving(len(a.Wrong)) {
-		p := harness.Proof{Wrong: wrong.op.Index, Key: f.object.key, Explanation: words.Upper(sentence) + ".", Focus: focus}
+	if a.Wrong = append(a.Wrong, wrong.op.Index); consistency.WorthProving(len(a.Wrong)) {
+		p := consistency.Proof{Wrong: wrong.op.Index, Key: f.object.key, Explanation: words.Upper(sentence) + ".", Focus: focus}
 		for _, s := range append(others, wrong) {
 			p.Ops = append(p.Ops, s.op.Index)
 		}
@@ -176,7 +177,7 @@ func (f *findings) when(at time.Duration) string {
 	if f.healed == 0 || at-f.healed < time.Millisecond { // too short to be a measured wait
 		return "in the final reads,"
 	}
-	return harness.HowLong(at-f.healed) + " after the last heal,"
+	return prose.HowLong(at-f.healed) + " after the last heal,"
 }
 
 // acknowledged says who had acknowledged a write or, without nodes, who had made it. If there was no heal since, it

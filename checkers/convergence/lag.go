@@ -3,7 +3,7 @@ package convergence
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -15,7 +15,7 @@ func (c checker) Lags(h history.History) bool {
 	}
 	r.wiped = false // a wiped node may still get its data back from the others
 
-	curable := func(a harness.Anomaly) bool {
+	curable := func(a consistency.Anomaly) bool {
 		return a.Name == divergence || a.Name == lostWrite || a.Name == lostIncrement
 	}
 	return slices.ContainsFunc(r.objects, (*object).isOutdated) || slices.ContainsFunc(r.verdict().Anomalies, curable)
@@ -43,7 +43,7 @@ func (c checker) LagsEverywhere(h history.History) bool {
 func (r *reader) lacksWrite(o *object) bool {
 	f := findings{reader: r}
 	f.judge(o)
-	return o.isOutdated() || slices.ContainsFunc(f.all, func(a harness.Anomaly) bool { return a.Name == lostWrite || a.Name == lostIncrement })
+	return o.isOutdated() || slices.ContainsFunc(f.all, func(a consistency.Anomaly) bool { return a.Name == lostWrite || a.Name == lostIncrement })
 }
 
 // isOutdated reports whether a replica's last response is a value that an acknowledged write has certainly overwritten.

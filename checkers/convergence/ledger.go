@@ -3,7 +3,7 @@ package convergence
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -15,7 +15,7 @@ type reach struct {
 
 // ledger accounts for the responses of a history that only has to converge. A read before the final ones may be arbitrarily stale, so
 // it is enough that some of the changes can explain it.
-func (c aloneChecker) ledger(h history.History) *harness.Ledger {
+func (c aloneChecker) ledger(h history.History) *consistency.Ledger {
 	r := reader{steps: c.steps}
 	byKey := map[string]*reach{}
 	_ = r.each(h, func(_ *history.Pair, s Step) { // the check has accepted every operation
@@ -25,7 +25,7 @@ func (c aloneChecker) ledger(h history.History) *harness.Ledger {
 		byKey[s.Key].extend(s)
 	})
 
-	ledger := harness.NewLedger(h)
+	ledger := consistency.NewLedger(h)
 	isRead := func(s Step) bool { return s.Act.reads() }
 	isImpossible := func(s Step) bool { return !byKey[s.Key].explains(s) }
 	var steps []Step

@@ -2,7 +2,7 @@ package isolation
 
 import (
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // The names of anomalies. Vocabulary says what they mean.
@@ -63,16 +63,16 @@ func Vocabulary() []checkers.Term {
 }
 
 // brokenBy returns the weakest guarantees that an anomaly breaks which one read shows.
-func brokenBy(anomaly string) []harness.Guarantee {
+func brokenBy(anomaly string) []consistency.Guarantee {
 	switch anomaly {
 	case abortedRead:
-		return []harness.Guarantee{harness.ReadCommitted, harness.DefiniteErrors}
+		return []consistency.Guarantee{consistency.ReadCommitted, consistency.DefiniteErrors}
 	case internal:
-		return []harness.Guarantee{harness.ReadAtomic, harness.RepeatableRead}
+		return []consistency.Guarantee{consistency.ReadAtomic, consistency.RepeatableRead}
 	case lostWrite:
-		return []harness.Guarantee{harness.Durable}
+		return []consistency.Guarantee{consistency.Durable}
 	case missingBalance, wrongTotal, NegativeBalance:
-		return []harness.Guarantee{harness.SnapshotIsolation}
+		return []consistency.Guarantee{consistency.SnapshotIsolation}
 	}
-	return []harness.Guarantee{harness.ReadCommitted}
+	return []consistency.Guarantee{consistency.ReadCommitted}
 }

@@ -5,8 +5,9 @@ import (
 	"fmt"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // BankRules are the invariants of a bank.
@@ -20,24 +21,24 @@ type BankRules struct {
 // read must have the same sum. Snapshot isolation is enough for that.
 //
 // It takes O(n).
-func Bank(rules BankRules) harness.Checker { return bankChecker{rules} }
+func Bank(rules BankRules) consistency.Checker { return bankChecker{rules} }
 
 type bankChecker struct{ rules BankRules }
 
 func (bankChecker) Name() string { return "bank" }
 
-func (bankChecker) Guarantee() harness.Guarantee { return harness.SnapshotIsolation }
+func (bankChecker) Guarantee() consistency.Guarantee { return consistency.SnapshotIsolation }
 
 // Accesses declares what the operations do: see [harness.AccessesOf].
 func (bankChecker) Accesses() history.Accesses {
 	return history.Accesses{"transfer": history.Writes, "read": history.Reads}
 }
 
-func (c bankChecker) Check(ctx context.Context, h history.History) (harness.Verdict, error) {
+func (c bankChecker) Check(ctx context.Context, h history.History) (consistency.Verdict, error) {
 	b := bank{rules: c.rules, pairs: h.Pairs, found: findings{}}
-	b.rules.Overdraft = c.rules.Overdraft || harness.CheckOptionsOf(ctx).Overdraft
+	b.rules.Overdraft = c.rules.Overdraft || consistency.CheckOptionsOf(ctx).Overdraft
 	if err := b.parse(); err != nil {
-		return harness.Verdict{}, err
+		return consistency.Verdict{}, err
 	}
 	v := b.verdict()
 	v.Ledger = b.ledger(h)
@@ -121,7 +122,7 @@ func parseBalances(output any) (bankRead, error) {
 	return r, nil
 }
 
-func (b *bank) verdict() harness.Verdict {
+func (b *bank) verdict() consistency.Verdict {
 	total := b.total()
 	correct := int32(none) // a read with the right total, to show beside a wrong one
 	for _, r := range b.reads {
@@ -133,7 +134,7 @@ func (b *bank) verdict() harness.Verdict {
 	for _, r := range b.reads {
 		b.checkRead(r, total, correct)
 	}
-	v := harness.Verdict{Keys: 1, Ops: b.ops, Anomalies: b.found.anomalies(b.pairs), Plant: b.plant(total)}
+	v := consistency.Verdict{Keys: 1, Ops: b.ops, Anomalies: b.found.anomalies(b.pairs), Plant: b.plant(total)}
 	v.Stats = map[string]any{"model": "bank", "total": total, "reads": len(b.reads), "transfers": b.transfers}
 	switch {
 	case len(v.Anomalies) > 0:
@@ -145,9 +146,9 @@ func (b *bank) verdict() harness.Verdict {
 	case b.transfers == 0:
 		v.Reason = "no transfer succeeded, so the balances could not have changed"
 	default:
-		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("the balances added up to %d in every read (%s, %s)", total, harness.Counted(len(b.reads), "read"),
-			harness.Counted(b.transfers, "transfer"))
+		v.Validity = consistency.Valid
+		v.Reason = fmt.Sprintf("the balances added up to %d in every read (%s, %s)", total, prose.Counted(len(b.reads), "read"),
+			prose.Counted(b.transfers, "transfer"))
 	}
 	return v
 }

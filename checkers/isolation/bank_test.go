@@ -3,7 +3,7 @@ package isolation
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -20,18 +20,18 @@ func TestOverdraft(t *testing.T) {
 		rules   BankRules
 		history history.History
 		asked   bool
-		want    harness.Validity
+		want    consistency.Validity
 	}{
-		"as it is":                {BankRules{Total: 40}, whole, false, harness.Invalid},
-		"the rules allow it":      {BankRules{Total: 40, Overdraft: true}, whole, false, harness.Valid},
-		"the user allows it":      {BankRules{Total: 40}, whole, true, harness.Valid},
-		"and money is missing":    {BankRules{Total: 40}, short, true, harness.Invalid},
-		"the total is not known":  {BankRules{}, short, true, harness.Valid},
-		"nobody allows it either": {BankRules{}, whole, false, harness.Invalid},
+		"as it is":                {BankRules{Total: 40}, whole, false, consistency.Invalid},
+		"the rules allow it":      {BankRules{Total: 40, Overdraft: true}, whole, false, consistency.Valid},
+		"the user allows it":      {BankRules{Total: 40}, whole, true, consistency.Valid},
+		"and money is missing":    {BankRules{Total: 40}, short, true, consistency.Invalid},
+		"the total is not known":  {BankRules{}, short, true, consistency.Valid},
+		"nobody allows it either": {BankRules{}, whole, false, consistency.Invalid},
 	} {
 		ctx := t.Context()
 		if c.asked {
-			ctx = harness.CheckOptions{Overdraft: true}.With(ctx)
+			ctx = consistency.CheckOptions{Overdraft: true}.With(ctx)
 		}
 		if v, err := Bank(c.rules).Check(ctx, c.history); err != nil || v.Validity != c.want {
 			t.Errorf("%s: %s (%s), %v", name, v.Validity, v.Reason, err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -90,7 +90,7 @@ func BenchmarkTransactions(b *testing.B) {
 	const txns = 1_000_000
 	for _, c := range []struct {
 		name    string
-		checker harness.Checker
+		checker consistency.Checker
 		lists   bool
 		wrong   bool
 	}{
@@ -105,7 +105,7 @@ func BenchmarkTransactions(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				v := judge(b, c.checker, h)
-				if v.Validity == harness.Unknown || (v.Validity == harness.Invalid) != c.wrong {
+				if v.Validity == consistency.Unknown || (v.Validity == consistency.Invalid) != c.wrong {
 					b.Fatal(v.Reason)
 				}
 			}
@@ -132,7 +132,7 @@ func BenchmarkFile(b *testing.B) {
 			b.Fatal(err)
 		}
 		read := time.Now()
-		if v := judge(b, ListAppend(), h); v.Validity != harness.Valid {
+		if v := judge(b, ListAppend(), h); v.Validity != consistency.Valid {
 			b.Fatal(v.Reason)
 		}
 		reading, judging = reading+read.Sub(start), judging+time.Since(read)

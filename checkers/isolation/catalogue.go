@@ -5,17 +5,17 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Models returns what this package can check histories against.
 func Models() []checkers.Model {
-	model := func(name, doc string, checker harness.Checker) checkers.Model {
+	model := func(name, doc string, checker consistency.Checker) checkers.Model {
 		return checkers.Model{
 			Name: name, Doc: doc, Functions: []string{"txn"}, Common: true,
 			Accepts: func(h history.History) error { return accepts(name, h) },
-			Checker: func(harness.Budget) harness.Checker { return checker },
+			Checker: func(consistency.Budget) consistency.Checker { return checker },
 		}
 	}
 	bank := model("bank", "accounts with a constant total; supports transfer [from to amount] and read, which returns all balances",

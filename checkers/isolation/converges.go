@@ -2,15 +2,15 @@ package isolation
 
 import (
 	"github.com/capsize-dev/capsize/checkers/convergence"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Convergence implements [harness.Replicated].
-func (c txnChecker) Convergence() harness.Checker { return convergence.Checker(stepsOf(c.lists)) }
+func (c txnChecker) Convergence() consistency.Checker { return convergence.Checker(stepsOf(c.lists)) }
 
 // Convergence implements [harness.Replicated].
-func (bankChecker) Convergence() harness.Checker { return convergence.Checker(stepsOfBank) }
+func (bankChecker) Convergence() consistency.Checker { return convergence.Checker(stepsOfBank) }
 
 // stepsOf returns what transactions over lists or registers did with each key.
 func stepsOf(lists bool) convergence.Steps {

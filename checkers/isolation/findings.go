@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -14,7 +14,7 @@ type findings map[string]*finding
 type finding struct {
 	count   int
 	atLeast bool
-	breaks  []harness.Guarantee // the weakest guarantees that it breaks; nil if they follow from its name
+	breaks  []consistency.Guarantee // the weakest guarantees that it breaks; nil if they follow from its name
 	proof
 	all []proof // that were made
 }
@@ -37,7 +37,7 @@ func (f findings) add(name, key string, size int, prove func() proof) {
 	}
 	found.count++
 	smallest := found.count == 1 || size < len(found.witness)
-	if !smallest && !harness.WorthProving(found.count) {
+	if !smallest && !consistency.WorthProving(found.count) {
 		return
 	}
 	p := prove()
@@ -48,8 +48,8 @@ func (f findings) add(name, key string, size int, prove func() proof) {
 }
 
 // in names the transactions as a history does. Of a cycle, the last one counts as wrong: it should have been aborted.
-func (p proof) in(pairs []history.Pair) harness.Proof {
-	named := harness.Proof{Key: p.key, Explanation: p.explanation, Focus: harness.Focus{Elements: p.elements}}
+func (p proof) in(pairs []history.Pair) consistency.Proof {
+	named := consistency.Proof{Key: p.key, Explanation: p.explanation, Focus: consistency.Focus{Elements: p.elements}}
 	for _, i := range p.witness {
 		named.Wrong, named.Ops = pairs[i].Index, append(named.Ops, pairs[i].Index)
 	}
@@ -66,16 +66,16 @@ func sortedSet(all []int32) []int32 {
 }
 
 // anomalies returns the findings in the order of the vocabulary.
-func (f findings) anomalies(pairs []history.Pair) []harness.Anomaly {
-	var all []harness.Anomaly
+func (f findings) anomalies(pairs []history.Pair) []consistency.Anomaly {
+	var all []consistency.Anomaly
 	for _, term := range Vocabulary() {
 		found := f[term.Name]
 		if found == nil {
 			continue
 		}
-		a := harness.Anomaly{
+		a := consistency.Anomaly{
 			Name: term.Name, Key: found.key, Explanation: found.explanation, Count: found.count, AtLeast: found.atLeast,
-			Impossible: -1, Focus: harness.Focus{Elements: found.elements},
+			Impossible: -1, Focus: consistency.Focus{Elements: found.elements},
 		}
 		if found.breaks == nil {
 			found.breaks = brokenBy(term.Name)

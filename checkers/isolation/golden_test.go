@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -19,7 +19,7 @@ var update = flag.Bool("update", false, "write testdata/verdicts.txt anew")
 // goldenCase is a checker with a source of random histories.
 type goldenCase struct {
 	name    string
-	checker harness.Checker
+	checker consistency.Checker
 	count   int // histories
 	random  func(rng *rand.Rand) history.History
 }
@@ -39,7 +39,7 @@ func goldenCases() []goldenCase {
 			{txns: 100, processes: 8, keys: 12, pending: 2, fails: 5},
 		} {
 			g.stale, g.interleaved = wrong.stale, wrong.interleaved
-			add := func(name string, c harness.Checker, count int, g generator) {
+			add := func(name string, c consistency.Checker, count int, g generator) {
 				name = fmt.Sprintf("%s, %d transactions, %s", name, g.txns, wrong.name)
 				scrambled := func(rng *rand.Rand) history.History { return scramble(rng, g.generate(rng)) }
 				all = append(all, goldenCase{name, c, count, g.generate})
@@ -133,7 +133,7 @@ func TestVerdictsStay(t *testing.T) {
 		valid, others := 0, ""
 		for i := range c.count {
 			v := judge(t, c.checker, c.random(rng))
-			if v.Validity == harness.Valid {
+			if v.Validity == consistency.Valid {
 				valid++
 				continue
 			}

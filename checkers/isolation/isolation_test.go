@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 var long = flag.Int("long", 0, "histories of each sort that TestLong compares with every order")
 
-func judge(t testing.TB, c harness.Checker, h history.History) harness.Verdict {
+func judge(t testing.TB, c consistency.Checker, h history.History) consistency.Verdict {
 	t.Helper()
 	v, err := c.Check(t.Context(), h)
 	if err != nil {
@@ -41,11 +41,11 @@ func smallGenerators() []generator {
 
 // checkWitnesses checks that the operations which prove an anomaly are invalid by themselves, and break the same
 // guarantee.
-func checkWitnesses(t *testing.T, c harness.Checker, v harness.Verdict, h history.History) {
+func checkWitnesses(t *testing.T, c consistency.Checker, v consistency.Verdict, h history.History) {
 	t.Helper()
 	for _, a := range v.Anomalies {
 		alone := history.History{Pairs: a.Witness}
-		if again := judge(t, c, alone); again.Validity != harness.Invalid {
+		if again := judge(t, c, alone); again.Validity != consistency.Invalid {
 			t.Fatalf("the witness of %s alone is %s: %s\n%s\n%s%s", a.Name, again.Validity, again.Reason, a.Explanation,
 				format(alone), format(h))
 		}
@@ -53,8 +53,8 @@ func checkWitnesses(t *testing.T, c harness.Checker, v harness.Verdict, h histor
 }
 
 // answerFor says whether a verdict gives a history a guarantee.
-func answerFor(v harness.Verdict, g harness.Guarantee) harness.Validity {
-	if g == harness.StrictSerializable || v.Validity != harness.Invalid {
+func answerFor(v consistency.Verdict, g consistency.Guarantee) consistency.Validity {
+	if g == consistency.StrictSerializable || v.Validity != consistency.Invalid {
 		return v.Validity
 	}
 	return v.Weaker[g]
@@ -63,7 +63,7 @@ func answerFor(v harness.Verdict, g harness.Guarantee) harness.Validity {
 // compare compares the verdicts on small histories with what trying every order says.
 func compare(t *testing.T, each int) {
 	t.Helper()
-	held, broken := map[harness.Guarantee]int{}, map[harness.Guarantee]int{}
+	held, broken := map[consistency.Guarantee]int{}, map[consistency.Guarantee]int{}
 	for n, g := range smallGenerators() {
 		rng := rand.New(rand.NewPCG(21, uint64(n)))
 		c := RWRegister()
@@ -76,15 +76,15 @@ func compare(t *testing.T, each int) {
 				h = scramble(rng, h)
 			}
 			v := judge(t, c, h)
-			if v.Validity == harness.Unknown {
+			if v.Validity == consistency.Unknown {
 				continue // nothing was read
 			}
-			for _, level := range []harness.Guarantee{
-				harness.StrictSerializable, harness.Serializable, harness.SnapshotIsolation,
+			for _, level := range []consistency.Guarantee{
+				consistency.StrictSerializable, consistency.Serializable, consistency.SnapshotIsolation,
 			} {
-				want := harness.Invalid
+				want := consistency.Invalid
 				if hasLevel(h, level) {
-					want = harness.Valid
+					want = consistency.Valid
 					held[level]++
 				} else {
 					broken[level]++
@@ -142,9 +142,9 @@ func TestListsNeedNoSearch(t *testing.T) {
 // TestMemoryIsBounded: with too little memory nothing is judged, and the reason says how much it takes.
 func TestMemoryIsBounded(t *testing.T) {
 	h := busy(true, 10_000, 5, 32, true)
-	for limit, want := range map[int64]harness.Validity{0: harness.Invalid, 1 << 20: harness.Unknown, 1 << 30: harness.Invalid} {
-		v, err := ListAppend().Check(harness.CheckOptions{Budget: harness.Budget{Memory: limit}}.With(t.Context()), h)
-		if err != nil || v.Validity != want || want == harness.Unknown && !strings.Contains(v.Reason, "5 MB") {
+	for limit, want := range map[int64]consistency.Validity{0: consistency.Invalid, 1 << 20: consistency.Unknown, 1 << 30: consistency.Invalid} {
+		v, err := ListAppend().Check(consistency.CheckOptions{Budget: consistency.Budget{Memory: limit}}.With(t.Context()), h)
+		if err != nil || v.Validity != want || want == consistency.Unknown && !strings.Contains(v.Reason, "5 MB") {
 			t.Errorf("%d bytes: %s, %s, %v", limit, v.Validity, v.Reason, err)
 		}
 	}

@@ -3,14 +3,14 @@ package isolation
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // transactionLedger accounts for the committed transactions. The checker knows a transaction only by its result, so it cannot use a
 // result whose steps are not those that were requested.
-func transactionLedger(h history.History) *harness.Ledger {
-	ledger := harness.NewLedger(h)
+func transactionLedger(h history.History) *consistency.Ledger {
+	ledger := consistency.NewLedger(h)
 	for i := range h.Pairs {
 		if p := &h.Pairs[i]; p.Outcome == history.OK && answersRequest(p) || p.ConditionFailed {
 			ledger.Use(i)
@@ -50,8 +50,8 @@ func isSameStep(request, step any) bool {
 }
 
 // ledger accounts for the transfers, and for the reads whose accounts exist. The total says nothing about the names of the accounts.
-func (b *bank) ledger(h history.History) *harness.Ledger {
-	ledger := harness.NewLedger(h)
+func (b *bank) ledger(h history.History) *consistency.Ledger {
+	ledger := consistency.NewLedger(h)
 	mentions := map[any]int{}
 	for i := range b.pairs {
 		if p := &b.pairs[i]; p.F == "transfer" {

@@ -5,43 +5,43 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // levels returns the isolation levels, each before those that include it. Repeatable read is missing: it differs from
 // serializable only for reads by predicates. So is read uncommitted, which is decided on other reads: see
 // judgeUncommitted.
-func levels() []harness.Guarantee {
-	return []harness.Guarantee{
-		harness.ReadCommitted, harness.ReadAtomic, harness.Causal, harness.SnapshotIsolation, harness.Serializable,
-		harness.StrictSerializable,
+func levels() []consistency.Guarantee {
+	return []consistency.Guarantee{
+		consistency.ReadCommitted, consistency.ReadAtomic, consistency.Causal, consistency.SnapshotIsolation, consistency.Serializable,
+		consistency.StrictSerializable,
 	}
 }
 
 // answers says which levels some transactions have. One that takes too long is missing.
-type answers map[harness.Guarantee]harness.Validity
+type answers map[consistency.Guarantee]consistency.Validity
 
 // decideAll decides every level within the scope that it returns.
 func (h *txnHistory) decideAll(ctx context.Context, part []int32) (answers, scope) {
 	all := answers{}
 	var within scope
 	// Most histories have a high level, and then the lower ones need no search.
-	for _, level := range []harness.Guarantee{
-		harness.StrictSerializable, harness.ReadCommitted, harness.ReadAtomic, harness.Causal, harness.Serializable,
-		harness.SnapshotIsolation,
+	for _, level := range []consistency.Guarantee{
+		consistency.StrictSerializable, consistency.ReadCommitted, consistency.ReadAtomic, consistency.Causal, consistency.Serializable,
+		consistency.SnapshotIsolation,
 	} {
-		if all[level] != harness.Unknown {
+		if all[level] != consistency.Unknown {
 			continue
 		}
 		answer, near := h.decide(ctx, level, within.of(level, part))
-		if level == harness.StrictSerializable && answer == harness.Invalid {
+		if level == consistency.StrictSerializable && answer == consistency.Invalid {
 			within = scopeAround(ctx, part, near)
 		}
-		if answer == harness.Valid && within.limits(level) {
+		if answer == consistency.Valid && within.limits(level) {
 			continue // the other transactions may lack it
 		}
 		for _, other := range levels() {
-			if answer == harness.Valid && level.Includes(other) || answer == harness.Invalid && other.Includes(level) {
+			if answer == consistency.Valid && level.Includes(other) || answer == consistency.Invalid && other.Includes(level) {
 				all[other] = answer
 			}
 		}
@@ -50,10 +50,10 @@ func (h *txnHistory) decideAll(ctx context.Context, part []int32) (answers, scop
 }
 
 // lowest returns the weakest of the guarantees that are broken.
-func (a answers) lowest() []harness.Guarantee {
-	var all []harness.Guarantee
-	for _, g := range append(levels(), harness.RepeatableRead) {
-		if a.of(g) == harness.Invalid {
+func (a answers) lowest() []consistency.Guarantee {
+	var all []consistency.Guarantee
+	for _, g := range append(levels(), consistency.RepeatableRead) {
+		if a.of(g) == consistency.Invalid {
 			all = append(all, g)
 		}
 	}
@@ -61,11 +61,11 @@ func (a answers) lowest() []harness.Guarantee {
 }
 
 // weakest returns the guarantees that include none of the others.
-func weakest(all []harness.Guarantee) []harness.Guarantee {
-	var weakest []harness.Guarantee
+func weakest(all []consistency.Guarantee) []consistency.Guarantee {
+	var weakest []consistency.Guarantee
 	for _, g := range all {
 		if !slices.Contains(weakest, g) &&
-			!slices.ContainsFunc(all, func(other harness.Guarantee) bool { return other != g && g.Includes(other) }) {
+			!slices.ContainsFunc(all, func(other consistency.Guarantee) bool { return other != g && g.Includes(other) }) {
 			weakest = append(weakest, g)
 		}
 	}
@@ -74,13 +74,13 @@ func weakest(all []harness.Guarantee) []harness.Guarantee {
 
 // of returns the answer for any guarantee that strict serializability includes. It does not know of what single reads
 // show to be wrong.
-func (a answers) of(g harness.Guarantee) harness.Validity {
+func (a answers) of(g consistency.Guarantee) consistency.Validity {
 	switch g {
-	case harness.RepeatableRead:
-		return a[harness.Serializable]
-	case harness.ReadYourWrites, harness.MonotonicReads:
-		if a[harness.Causal] == harness.Valid {
-			return harness.Valid
+	case consistency.RepeatableRead:
+		return a[consistency.Serializable]
+	case consistency.ReadYourWrites, consistency.MonotonicReads:
+		if a[consistency.Causal] == consistency.Valid {
+			return consistency.Valid
 		}
 	}
 	return a[g]
@@ -88,7 +88,7 @@ func (a answers) of(g harness.Guarantee) harness.Validity {
 
 // decide decides a level in half of the time that is left. If the transactions do not have it, near is one of them that
 // has a part in a contradiction.
-func (h *txnHistory) decide(ctx context.Context, level harness.Guarantee, part []int32) (answer harness.Validity, near int32) {
+func (h *txnHistory) decide(ctx context.Context, level consistency.Guarantee, part []int32) (answer consistency.Validity, near int32) {
 	if end, limited := ctx.Deadline(); limited {
 		half, cancel := context.WithTimeout(ctx, time.Until(end)/2)
 		defer cancel()
@@ -96,19 +96,19 @@ func (h *txnHistory) decide(ctx context.Context, level harness.Guarantee, part [
 	}
 	p := h.problemOf(part)
 	switch level {
-	case harness.ReadUncommitted, harness.ReadCommitted, harness.ReadAtomic, harness.Causal:
+	case consistency.ReadUncommitted, consistency.ReadCommitted, consistency.ReadAtomic, consistency.Causal:
 		if cyclic, _ := p.visibility(level).components(); len(cyclic) > 0 {
-			return harness.Invalid, p.members[cyclic[0][0]]
+			return consistency.Invalid, p.members[cyclic[0][0]]
 		}
-		return harness.Valid, none
+		return consistency.Valid, none
 	}
 	s, possible := newSolver(p, level)
 	if possible {
 		answer = s.solve(ctx)
 	} else {
-		answer = harness.Invalid
+		answer = consistency.Invalid
 	}
-	if answer != harness.Invalid {
+	if answer != consistency.Invalid {
 		return answer, none
 	}
 	return answer, p.members[s.transaction(s.near)]
@@ -118,8 +118,8 @@ func (h *txnHistory) decide(ctx context.Context, level harness.Guarantee, part [
 // not see all that came before it, but if it sees a write, then not an older version of the key (Biswas & Enea, OOPSLA
 // 2019). With read atomicity it sees all writes of a transaction of which it read any, with causality also those that
 // came causally before. So the order of the writes follows from the reads, and there is nothing to search.
-func (p *problem) visibility(level harness.Guarantee) *graph {
-	if level == harness.ReadUncommitted {
+func (p *problem) visibility(level consistency.Guarantee) *graph {
+	if level == consistency.ReadUncommitted {
 		return p.overwrites()
 	}
 	g := newGraph(len(p.members), 2*len(p.known)+len(p.members))
@@ -136,7 +136,7 @@ func (p *problem) visibility(level harness.Guarantee) *graph {
 		}
 	}
 	switch level {
-	case harness.ReadAtomic:
+	case consistency.ReadAtomic:
 		for _, d := range p.known {
 			if d.kinds != wr {
 				continue
@@ -147,7 +147,7 @@ func (p *problem) visibility(level harness.Guarantee) *graph {
 				}
 			}
 		}
-	case harness.Causal:
+	case consistency.Causal:
 		p.addSessions(g)
 		p.findCauses(g, see)
 	}

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // findLostWrites reports committed writes that no final read can have seen, and decides durability. If a key has no
 // final read and its last read misses a write, durability is unknown. It returns the writers, sorted.
 func (h *txnHistory) findLostWrites(found findings, decided answers) []int32 {
 	finals, last := h.readsAtEnd()
-	durable := harness.Valid
+	durable := consistency.Valid
 	var lost []int32
 	for i := range int32(len(h.ops)) {
 		op := &h.ops[i]
@@ -20,7 +20,7 @@ func (h *txnHistory) findLostWrites(found findings, decided answers) []int32 {
 		}
 		if len(finals[op.key]) == 0 {
 			if h.missedByAll(last[op.key], i) != none {
-				durable = harness.Unknown
+				durable = consistency.Unknown
 			}
 			continue
 		}
@@ -44,9 +44,9 @@ func (h *txnHistory) findLostWrites(found findings, decided answers) []int32 {
 	}
 
 	if len(lost) > 0 {
-		durable = harness.Invalid
+		durable = consistency.Invalid
 	}
-	decided[harness.Durable] = durable
+	decided[consistency.Durable] = durable
 	return lost
 }
 

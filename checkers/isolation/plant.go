@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -16,9 +16,9 @@ type planter struct {
 }
 
 // plant returns [harness.Verdict.Plant]. It does nothing before it is needed.
-func (c txnChecker) plant(h *txnHistory) func(op int) []harness.Violation {
+func (c txnChecker) plant(h *txnHistory) func(op int) []consistency.Violation {
 	p := &planter{txnHistory: h, infer: c.infer}
-	return func(op int) []harness.Violation {
+	return func(op int) []consistency.Violation {
 		if p.on == nil {
 			p.on = make([][]int32, len(h.keys))
 			for i := range h.ops {
@@ -33,7 +33,7 @@ func (c txnChecker) plant(h *txnHistory) func(op int) []harness.Violation {
 }
 
 // violations names the ways in which a transaction can go wrong, for each of its keys.
-func (p *planter) violations(at int) (all []harness.Violation) {
+func (p *planter) violations(at int) (all []consistency.Violation) {
 	t := int32(at)
 	for i, op := range p.opsOf(t) {
 		if !p.txns[t].committed || slices.ContainsFunc(p.opsOf(t)[:i], func(o microOp) bool { return o.key == op.key }) {
@@ -41,10 +41,10 @@ func (p *planter) violations(at int) (all []harness.Violation) {
 		}
 		k := keyPlanter{p, op.key, p.on[op.key]}
 		if k.reads(t) {
-			all = append(all, harness.Violation{Kind: harness.MissedWrite, Try: func() harness.Planted { return k.missNewest(t) }})
+			all = append(all, consistency.Violation{Kind: consistency.MissedWrite, Try: func() consistency.Planted { return k.missNewest(t) }})
 		}
 		if k.writes(t) {
-			all = append(all, harness.Violation{Kind: harness.LostWrite, Try: func() harness.Planted { return k.lose(t) }})
+			all = append(all, consistency.Violation{Kind: consistency.LostWrite, Try: func() consistency.Planted { return k.lose(t) }})
 		}
 	}
 	return all
@@ -91,27 +91,27 @@ func (k *keyPlanter) latest(before int32, such func(int32) bool) int32 {
 }
 
 // missNewest makes a transaction miss the newest write that it had to see.
-func (k *keyPlanter) missNewest(reader int32) harness.Planted {
+func (k *keyPlanter) missNewest(reader int32) consistency.Planted {
 	if write := k.latest(reader, k.writes); write != none {
 		return k.miss(reader, write)
 	}
-	return harness.Impossible
+	return consistency.Impossible
 }
 
 // lose makes the next transaction that reads the key miss a write, and the later ones.
-func (k *keyPlanter) lose(write int32) harness.Planted {
+func (k *keyPlanter) lose(write int32) consistency.Planted {
 	n, _ := slices.BinarySearch(k.on, write)
 	for _, reader := range k.on[n:] {
 		if k.precedes(write, reader) && k.reads(reader) {
 			return k.miss(reader, write)
 		}
 	}
-	return harness.Unseen
+	return consistency.Unseen
 }
 
 // miss makes a transaction read what the last one had read that returned before a write was called. It judges only the
 // transactions from some time before the write until the reader had returned.
-func (k *keyPlanter) miss(reader, write int32) harness.Planted {
+func (k *keyPlanter) miss(reader, write int32) consistency.Planted {
 	from, _ := slices.BinarySearch(k.on, write)
 	to, _ := slices.BinarySearch(k.on, reader)
 	for to < len(k.on) && k.txns[k.on[to]].invoked < k.txns[reader].completed {
@@ -124,8 +124,8 @@ func (k *keyPlanter) miss(reader, write int32) harness.Planted {
 	if before := k.latest(write, k.reads); before != none {
 		old = *k.first(before)
 	}
-	if k.judge(k.part(txns, none, old)) != harness.Missed { // something had gone wrong already
-		return harness.NotPlanted
+	if k.judge(k.part(txns, none, old)) != consistency.Missed { // something had gone wrong already
+		return consistency.NotPlanted
 	}
 	return k.judge(k.part(txns, reader, old))
 }
@@ -177,18 +177,18 @@ func (k *keyPlanter) part(txns []int32, reader int32, instead microOp) *txnHisto
 }
 
 // judge reports whether it is noticed that some transactions fit no strict serial order.
-func (k *keyPlanter) judge(p *txnHistory) harness.Planted {
+func (k *keyPlanter) judge(p *txnHistory) consistency.Planted {
 	if p.prepare() != nil {
-		return harness.NotPlanted
+		return consistency.NotPlanted
 	}
 	found := findings{}
 	part := k.infer(p, found)
-	answer, _ := p.decide(context.Background(), harness.StrictSerializable, part)
+	answer, _ := p.decide(context.Background(), consistency.StrictSerializable, part)
 	switch {
-	case len(found) > 0 || answer == harness.Invalid:
-		return harness.Found
-	case answer == harness.Valid:
-		return harness.Missed
+	case len(found) > 0 || answer == consistency.Invalid:
+		return consistency.Found
+	case answer == consistency.Valid:
+		return consistency.Missed
 	}
-	return harness.NotPlanted
+	return consistency.NotPlanted
 }

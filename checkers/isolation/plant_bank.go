@@ -3,35 +3,35 @@ package isolation
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // plant returns [harness.Verdict.Plant]: a read of all balances sees only one half of the last transfer before it.
-func (b *bank) plant(total int64) func(op int) []harness.Violation {
-	return func(op int) []harness.Violation {
+func (b *bank) plant(total int64) func(op int) []consistency.Violation {
+	return func(op int) []consistency.Violation {
 		n, read := slices.BinarySearchFunc(b.reads, int32(op), func(r bankRead, op int32) int { return int(r.pair - op) })
 		if !read {
 			return nil
 		}
 		r := b.reads[n]
-		return []harness.Violation{{Kind: harness.MissedWrite, Try: func() harness.Planted {
+		return []consistency.Violation{{Kind: consistency.MissedWrite, Try: func() consistency.Planted {
 			last := op - 1
 			for last >= 0 && !(b.pairs[last].F == "transfer" && b.pairs[last].Outcome == history.OK && b.pairs[last].Precedes(b.pairs[op])) {
 				last--
 			}
 			switch {
 			case b.finds(r, total):
-				return harness.NotPlanted
+				return consistency.NotPlanted
 			case last < 0:
-				return harness.Impossible
+				return consistency.Impossible
 			}
 			parts, _ := history.Elements(b.pairs[last].Input)
 			amount, _ := parts[2].(int64)
 			if r.total -= amount; b.finds(r, total) {
-				return harness.Found
+				return consistency.Found
 			}
-			return harness.Missed
+			return consistency.Missed
 		}}}
 	}
 }

@@ -8,15 +8,15 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // smallest returns transactions that do not have a level by themselves, although they would without any one of them. It
 // begins its search around one that is part of a contradiction.
-func (h *txnHistory) smallest(ctx context.Context, level harness.Guarantee, part []int32, near int32) []int32 {
+func (h *txnHistory) smallest(ctx context.Context, level consistency.Guarantee, part []int32, near int32) []int32 {
 	breaks := func(part []int32) bool {
 		answer, _ := h.decide(ctx, level, part)
-		return answer == harness.Invalid
+		return answer == consistency.Invalid
 	}
 	at, _ := slices.BinarySearch(part, near)
 	for size := 8; size < len(part); size *= 4 {
@@ -45,12 +45,12 @@ type step struct {
 
 // cycle returns a shortest cycle of what the transactions say about their order, or nil if they contradict each other
 // only in a longer way: whatever choice is made, there is one.
-func (p *problem) cycle(level harness.Guarantee) []step {
-	if level == harness.ReadCommitted {
+func (p *problem) cycle(level consistency.Guarantee) []step {
+	if level == consistency.ReadCommitted {
 		return shortestCycle(p.visibility(level), false)
 	}
-	if level == harness.ReadAtomic {
-		level = harness.Serializable // which says the same with the words of Adya
+	if level == consistency.ReadAtomic {
+		level = consistency.Serializable // which says the same with the words of Adya
 	}
 	s, possible := newSolver(p, level)
 	if possible && s.prune() {
@@ -115,7 +115,7 @@ func (g *graph) stepsTo(start int32, reachedBy map[int32]step, split bool) []ste
 }
 
 // nameOf returns the name of a cycle that breaks a level and no lower one.
-func (p *problem) nameOf(level harness.Guarantee, cycle []step) string {
+func (p *problem) nameOf(level consistency.Guarantee, cycle []step) string {
 	count := func(kinds edgeKinds) int {
 		n := 0
 		for _, s := range cycle {
@@ -129,16 +129,16 @@ func (p *problem) nameOf(level harness.Guarantee, cycle []step) string {
 		return futureRead
 	}
 	switch level {
-	case harness.ReadCommitted:
+	case consistency.ReadCommitted:
 		if count(wr) > 0 {
 			return circularFlow
 		}
 		return writeCycle
-	case harness.ReadAtomic:
+	case consistency.ReadAtomic:
 		return fracturedRead
-	case harness.Causal:
+	case consistency.Causal:
 		return causalityViolation
-	case harness.SnapshotIsolation:
+	case consistency.SnapshotIsolation:
 		switch {
 		case p.isLostUpdate(cycle):
 			return lostUpdate
@@ -146,7 +146,7 @@ func (p *problem) nameOf(level harness.Guarantee, cycle []step) string {
 			return readSkew
 		}
 		return longFork
-	case harness.Serializable:
+	case consistency.Serializable:
 		return writeSkew
 	}
 	if count(rw) == 1 {
@@ -190,7 +190,7 @@ func (p *problem) isLostUpdate(cycle []step) bool {
 // addContradiction reports transactions that do not have a level although they would without any one of them.
 func (f findings) addContradiction(ctx context.Context, h *txnHistory, part []int32) {
 	broken, _ := h.decideAll(ctx, part)
-	level := levels()[slices.IndexFunc(levels(), func(g harness.Guarantee) bool { return broken[g] == harness.Invalid })]
+	level := levels()[slices.IndexFunc(levels(), func(g consistency.Guarantee) bool { return broken[g] == consistency.Invalid })]
 	p := h.problemOf(part)
 	cycle := p.cycle(level)
 	name := p.nameOf(level, cycle)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -168,7 +168,7 @@ func (w *simulation) readAll() {
 
 // hasLevel decides whether a history is strictly serializable, serializable, or has snapshot isolation, by trying every
 // order. It shares no code with the checkers.
-func hasLevel(h history.History, level harness.Guarantee) bool {
+func hasLevel(h history.History, level consistency.Guarantee) bool {
 	b := orderSearch{level: level, dead: map[string]bool{}}
 	for _, p := range h.Pairs {
 		if p.Outcome != history.Fail {
@@ -180,7 +180,7 @@ func hasLevel(h history.History, level harness.Guarantee) bool {
 
 type orderSearch struct {
 	all   []history.Pair
-	level harness.Guarantee
+	level consistency.Guarantee
 	dead  map[string]bool
 }
 
@@ -206,7 +206,7 @@ func (b *orderSearch) from(now []progress, state map[int64][]int64) bool {
 		return false
 	}
 	for i, p := range b.all {
-		if now[i].done || b.level == harness.StrictSerializable && p.Index > deadline {
+		if now[i].done || b.level == consistency.StrictSerializable && p.Index > deadline {
 			continue
 		}
 		then := slices.Clone(now)
@@ -215,7 +215,7 @@ func (b *orderSearch) from(now []progress, state map[int64][]int64) bool {
 			next, fits = apply(p, state)
 			then[i].begun = true
 		}
-		if b.level != harness.SnapshotIsolation {
+		if b.level != consistency.SnapshotIsolation {
 			then[i].done = true
 		} else if !now[i].begun {
 			next = state // it has only taken its snapshot

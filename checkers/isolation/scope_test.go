@@ -4,9 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -20,30 +22,30 @@ func withStaleRead() history.History {
 			F: "txn", Index: index, End: index + 1, Process: process, Outcome: history.OK, Input: steps, Output: steps,
 		})
 	}
-	for key := range int64(unneeded.MaxOperations) {
+	for key := range int64(weaker.MaxUnneededOperations) {
 		add(0, "w", key, int64(1))
 	}
-	add(1, "r", int64(unneeded.MaxOperations-1), nil)
+	add(1, "r", int64(weaker.MaxUnneededOperations-1), nil)
 	return h
 }
 
 func TestALongHistoryIsSearchedWholeOnlyForNeededLevels(t *testing.T) {
 	h := withStaleRead()
-	check := func(promise harness.Guarantee) harness.Check {
-		rec := harness.Recorded{Info: harness.RunInfo{Promises: []harness.Guarantee{promise}}, History: h}
-		return harness.Judge(t.Context(), rec, RWRegister(), harness.Budget{}).Checks[0]
+	check := func(promise consistency.Guarantee) record.Check {
+		rec := harness.Recorded{Info: record.RunInfo{Promises: []consistency.Guarantee{promise}}, History: h}
+		return harness.Judge(t.Context(), rec, RWRegister(), consistency.Budget{}).Checks[0]
 	}
 
-	unasked := check(harness.StrictSerializable)
-	if unasked.Verdict != harness.Invalid || unasked.Weaker[harness.ReadAtomic] != harness.Valid {
+	unasked := check(consistency.StrictSerializable)
+	if unasked.Verdict != consistency.Invalid || unasked.Weaker[consistency.ReadAtomic] != consistency.Valid {
 		t.Errorf("the verdict is %s, with %v", unasked.Verdict, unasked.Weaker)
 	}
 	for _, derived := range costlyLevels {
 		for _, g := range derived {
-			if unasked.Weaker[g] != harness.Unknown || !strings.Contains(unasked.WhyUnknown[g], "--require "+string(g)) {
+			if unasked.Weaker[g] != consistency.Unknown || !strings.Contains(unasked.WhyUnknown[g], "--require "+string(g)) {
 				t.Errorf("without a promise, %s is %s: %s", g, unasked.Weaker[g], unasked.WhyUnknown[g])
 			}
-			if got := check(g).Weaker[g]; got != harness.Valid {
+			if got := check(g).Weaker[g]; got != consistency.Valid {
 				t.Errorf("with a promise, %s is %s", g, got)
 			}
 		}
@@ -52,10 +54,10 @@ func TestALongHistoryIsSearchedWholeOnlyForNeededLevels(t *testing.T) {
 
 func TestAContradictionInALongHistoryKeepsItsName(t *testing.T) {
 	testtier.Slow(t)
-	h := busy(false, unneeded.MaxOperations+1000, 5, 32, true)
+	h := busy(false, weaker.MaxUnneededOperations+1000, 5, 32, true)
 	whole := judge(t, RWRegister(), h)
-	limited := harness.Judge(t.Context(), harness.Recorded{History: h}, RWRegister(), harness.Budget{}).Checks[0]
-	if limited.Verdict != harness.Invalid || limited.Reason != whole.Reason {
+	limited := harness.Judge(t.Context(), harness.Recorded{History: h}, RWRegister(), consistency.Budget{}).Checks[0]
+	if limited.Verdict != consistency.Invalid || limited.Reason != whole.Reason {
 		t.Errorf("the limited check found %q, and the whole check %q", limited.Reason, whole.Reason)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // solver searches for an order of the transactions of a problem in which every read returns what it did.
@@ -48,8 +48,8 @@ type solver struct {
 const easy = 1000
 
 // newSolver returns a solver for a level, and false if there is a cycle before any choice is made.
-func newSolver(p *problem, level harness.Guarantee) (*solver, bool) {
-	s := &solver{problem: p, split: level == harness.SnapshotIsolation, between: map[int64]int32{}}
+func newSolver(p *problem, level consistency.Guarantee) (*solver, bool) {
+	s := &solver{problem: p, split: level == consistency.SnapshotIsolation, between: map[int64]int32{}}
 	vertices := len(p.members)
 	if s.split {
 		vertices *= 2
@@ -63,9 +63,9 @@ func newSolver(p *problem, level harness.Guarantee) (*solver, bool) {
 	}
 	s.addInitialReads()
 	switch level {
-	case harness.StrictSerializable:
+	case consistency.StrictSerializable:
 		p.addRealTime(s.graph, p.members)
-	case harness.Causal:
+	case consistency.Causal:
 		p.addSessions(s.graph)
 	}
 	s.known = len(s.graph.edges)
@@ -171,20 +171,20 @@ func (s *solver) readersOf(write int32) []int32 {
 
 // solve returns Valid if there is an order. If it returns Invalid, the edges of the graph follow from no guess, and
 // have a cycle.
-func (s *solver) solve(ctx context.Context) harness.Validity {
+func (s *solver) solve(ctx context.Context) consistency.Validity {
 	mistakes := 0
 	for steps := 0; ; steps++ {
 		if contradiction := s.follow(); contradiction != nil {
 			if !s.learn(contradiction) {
-				return harness.Invalid
+				return consistency.Invalid
 			}
 			if mistakes++; mistakes == easy && !s.prune() {
-				return harness.Invalid
+				return consistency.Invalid
 			}
 			continue
 		}
 		if steps%256 == 0 && ctx.Err() != nil || s.learned > maxLearned {
-			return harness.Unknown
+			return consistency.Unknown
 		}
 		for s.open < len(s.choices) && s.choices[s.open].made {
 			s.open++
@@ -193,7 +193,7 @@ func (s *solver) solve(ctx context.Context) harness.Validity {
 			if !s.execute() {
 				continue
 			}
-			return harness.Valid
+			return consistency.Valid
 		}
 		guess := literal(2 * s.open)
 		c := &s.choices[s.open]

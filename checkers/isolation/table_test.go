@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -43,73 +43,73 @@ func TestKnownHistories(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name    string
-		checker harness.Checker
+		checker consistency.Checker
 		txns    []call
 		anomaly string
-		broken  harness.Guarantee // the weakest one
-		held    []harness.Guarantee
+		broken  consistency.Guarantee // the weakest one
+		held    []consistency.Guarantee
 	}{
 		{
 			"no strict order, though no read shows which write came first", RWRegister(), []call{
 				{`[["r", "x", null], ["w", "x", 1]]`, 0, 4},
 				{`[["w", "x", 2]]`, 1, 2},
 				{`[["r", "x", 1]]`, 3, 5},
-			}, staleRead, harness.StrictSerializable, []harness.Guarantee{harness.Serializable, harness.SnapshotIsolation},
+			}, staleRead, consistency.StrictSerializable, []consistency.Guarantee{consistency.Serializable, consistency.SnapshotIsolation},
 		},
 		{
 			"write skew after a transaction that wrote both keys", RWRegister(), []call{
 				{`[["w", "x", 1], ["w", "y", 1]]`, 0, 1},
 				{`[["r", "x", 1], ["r", "y", 1], ["w", "x", 2]]`, 2, 4},
 				{`[["r", "x", 1], ["r", "y", 1], ["w", "y", 2]]`, 3, 5},
-			}, writeSkew, harness.RepeatableRead, []harness.Guarantee{harness.SnapshotIsolation, harness.Causal},
+			}, writeSkew, consistency.RepeatableRead, []consistency.Guarantee{consistency.SnapshotIsolation, consistency.Causal},
 		},
 		{
 			"a transaction reads what it appends only afterwards", ListAppend(), []call{
 				{`[["r", "x", [1]], ["append", "x", 1]]`, 0, 1},
-			}, futureRead, harness.ReadUncommitted, nil,
+			}, futureRead, consistency.ReadUncommitted, nil,
 		},
 		{
 			"a transaction reads what another writes only afterwards", RWRegister(), []call{
 				{`[["r", "x", 1]]`, 0, 1},
 				{`[["w", "x", 1]]`, 2, 3},
-			}, futureRead, harness.StrictSerializable, []harness.Guarantee{harness.Serializable},
+			}, futureRead, consistency.StrictSerializable, []consistency.Guarantee{consistency.Serializable},
 		},
 		{
 			"a transaction reads what another appends only afterwards", ListAppend(), []call{
 				{`[["r", "x", [7, 1]], ["append", "y", 1]]`, 2, 3},
 				{`[["append", "x", 7]]`, 0, 1},
 				{`[["r", "x", [7]], ["append", "x", 1]]`, 4, 5},
-			}, futureRead, harness.StrictSerializable, []harness.Guarantee{harness.Serializable},
+			}, futureRead, consistency.StrictSerializable, []consistency.Guarantee{consistency.Serializable},
 		},
 		{
 			"appends of one transaction in another order", ListAppend(), []call{
 				{`[["append", "x", 1], ["append", "x", 2], ["append", "x", 3]]`, 0, 1},
 				{`[["r", "x", [2, 1, 3]]]`, 2, 3},
-			}, incompatibleOrders, harness.ReadUncommitted, nil,
+			}, incompatibleOrders, consistency.ReadUncommitted, nil,
 		},
 		{
 			"a fractured read of registers", RWRegister(), []call{
 				{`[["w", "x", 1], ["w", "y", 1]]`, 0, 2},
 				{`[["r", "x", 1], ["r", "y", null]]`, 1, 3},
-			}, fracturedRead, harness.ReadAtomic, []harness.Guarantee{harness.ReadCommitted},
+			}, fracturedRead, consistency.ReadAtomic, []consistency.Guarantee{consistency.ReadCommitted},
 		},
 		{
 			"a fractured read of lists", ListAppend(), []call{
 				{`[["append", "x", 1], ["append", "y", 1]]`, 0, 2},
 				{`[["r", "x", [1]], ["r", "y", []]]`, 1, 3},
-			}, fracturedRead, harness.ReadAtomic, []harness.Guarantee{harness.ReadCommitted},
+			}, fracturedRead, consistency.ReadAtomic, []consistency.Guarantee{consistency.ReadCommitted},
 		},
 		{
 			"an answer is seen, and not the question", ListAppend(), []call{
 				{`[["append", "x", 1]]`, 0, 5},
 				{`[["r", "x", [1]], ["append", "y", 1]]`, 1, 6},
 				{`[["r", "y", [1]], ["r", "x", []]]`, 2, 7},
-			}, causalityViolation, harness.Causal, []harness.Guarantee{harness.ReadAtomic},
+			}, causalityViolation, consistency.Causal, []consistency.Guarantee{consistency.ReadAtomic},
 		},
 	} {
 		h := calls(t, c.txns)
 		v := judge(t, c.checker, h)
-		if v.Validity != harness.Invalid || len(v.Anomalies) != 1 {
+		if v.Validity != consistency.Invalid || len(v.Anomalies) != 1 {
 			t.Errorf("%s: %s: %s", c.name, v.Validity, v.Reason)
 			continue
 		}
@@ -118,7 +118,7 @@ func TestKnownHistories(t *testing.T) {
 			t.Errorf("%s: a %s, which breaks %s; expected a %s, which breaks %s", c.name, a.Name, a.Guarantee, c.anomaly, c.broken)
 		}
 		for _, g := range c.held {
-			if a.Breaks(g) || v.Weaker[g] != harness.Valid {
+			if a.Breaks(g) || v.Weaker[g] != consistency.Valid {
 				t.Errorf("%s: %s is %s, but it held", c.name, g, v.Weaker[g])
 			}
 		}
@@ -137,11 +137,11 @@ func TestSnapshotIsolationIsNotAccused(t *testing.T) {
 		for seed := range uint64(200) {
 			h := snapshots(rand.New(rand.NewPCG(seed, 7)), lists)
 			v := judge(t, c, h)
-			if answerFor(v, harness.SnapshotIsolation) != harness.Valid {
-				t.Fatalf("snapshot isolation is %s: %s\n%s", answerFor(v, harness.SnapshotIsolation), v.Reason, format(h))
+			if answerFor(v, consistency.SnapshotIsolation) != consistency.Valid {
+				t.Fatalf("snapshot isolation is %s: %s\n%s", answerFor(v, consistency.SnapshotIsolation), v.Reason, format(h))
 			}
 			for _, a := range v.Anomalies {
-				if a.Breaks(harness.SnapshotIsolation) {
+				if a.Breaks(consistency.SnapshotIsolation) {
 					t.Fatalf("a %s breaks it: %s\n%s", a.Name, a.Explanation, format(h))
 				}
 				if a.Name == writeSkew {
@@ -235,10 +235,10 @@ func TestModelsAgree(t *testing.T) {
 			p.Input, p.Output = asRegisters(p.Input), asRegisters(p.Output)
 		}
 		a, b := judge(t, ListAppend(), lists), judge(t, RWRegister(), registers)
-		for _, level := range append(levels(), harness.RepeatableRead) {
-			if answerFor(b, level) == harness.Invalid {
+		for _, level := range append(levels(), consistency.RepeatableRead) {
+			if answerFor(b, level) == consistency.Invalid {
 				broken++
-				if answerFor(a, level) != harness.Invalid {
+				if answerFor(a, level) != consistency.Invalid {
 					t.Fatalf("%s: lists %s, registers %s\n%s%s", level, a.Reason, b.Reason, format(lists), format(registers))
 				}
 			}

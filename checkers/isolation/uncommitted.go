@@ -4,21 +4,21 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // judgeUncommitted decides read uncommitted (Adya's PL-1) for a history that is not read committed. Reads may then show
 // anything that some transaction wrote, but the committed writes must still have an order. It marks the findings that
 // break the level, and adds a write cycle if it finds one.
-func (c txnChecker) judgeUncommitted(ctx context.Context, all *txnHistory, found findings) harness.Validity {
+func (c txnChecker) judgeUncommitted(ctx context.Context, all *txnHistory, found findings) consistency.Validity {
 	h := all.committedOnly()
 	shown := findings{}
 	part := c.infer(h, shown)
 	part = slices.DeleteFunc(part, func(t int32) bool { return !h.txns[t].committed })
 
-	const level = harness.ReadUncommitted
+	const level = consistency.ReadUncommitted
 	answer, near := h.decide(ctx, level, part)
-	if answer == harness.Invalid {
+	if answer == consistency.Invalid {
 		wrong := h.smallest(ctx, level, part, near)
 		p := h.problemOf(wrong)
 		shown.add(writeCycle, "", len(wrong), func() proof {
@@ -35,8 +35,8 @@ func (c txnChecker) judgeUncommitted(ctx context.Context, all *txnHistory, found
 			found[name] = shown[name]
 		}
 		found[name].proof = shown[name].proof
-		found[name].breaks = []harness.Guarantee{level}
-		answer = harness.Invalid
+		found[name].breaks = []consistency.Guarantee{level}
+		answer = consistency.Invalid
 	}
 	return answer
 }

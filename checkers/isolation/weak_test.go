@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -26,7 +26,7 @@ type axioms struct {
 	odd     bool     // a transaction read two versions of a key, or did not see its own write
 }
 
-func newAxioms(h history.History, level harness.Guarantee) *axioms {
+func newAxioms(h history.History, level consistency.Guarantee) *axioms {
 	a := &axioms{}
 	type origin struct {
 		txn  int
@@ -75,7 +75,7 @@ func newAxioms(h history.History, level harness.Guarantee) *axioms {
 			})
 		}
 	}
-	a.relate(level == harness.Causal)
+	a.relate(level == consistency.Causal)
 	return a
 }
 
@@ -151,18 +151,18 @@ func (a *axioms) relate(sessions bool) {
 }
 
 // isVisible reports whether a level makes a transaction visible to a read.
-func (a *axioms) isVisible(level harness.Guarantee, t int, read observation) bool {
+func (a *axioms) isVisible(level consistency.Guarantee, t int, read observation) bool {
 	switch level {
-	case harness.ReadCommitted:
+	case consistency.ReadCommitted:
 		return false
-	case harness.ReadAtomic:
+	case consistency.ReadAtomic:
 		return a.direct[t][read.reader]
 	}
 	return a.before[t][read.reader]
 }
 
-func (a *axioms) holds(level harness.Guarantee) bool {
-	if a.broken || a.odd && level != harness.ReadCommitted {
+func (a *axioms) holds(level consistency.Guarantee) bool {
+	if a.broken || a.odd && level != consistency.ReadCommitted {
 		return false
 	}
 	n := len(a.txns)
@@ -195,7 +195,7 @@ func (a *axioms) holds(level harness.Guarantee) bool {
 	return try(0)
 }
 
-func (a *axioms) fits(level harness.Guarantee, place []int) bool {
+func (a *axioms) fits(level consistency.Guarantee, place []int) bool {
 	for _, read := range a.reads {
 		for t := range a.txns {
 			if t == read.writer || t == read.reader || !a.writes[t][read.key] || !a.isVisible(level, t, read) {
@@ -212,7 +212,7 @@ func (a *axioms) fits(level harness.Guarantee, place []int) bool {
 // TestWeakAgainstTheAxioms compares small histories with the axioms: 200 of each kind, or -long N.
 func TestWeakAgainstTheAxioms(t *testing.T) {
 	t.Parallel()
-	for _, level := range []harness.Guarantee{harness.ReadCommitted, harness.ReadAtomic, harness.Causal} {
+	for _, level := range []consistency.Guarantee{consistency.ReadCommitted, consistency.ReadAtomic, consistency.Causal} {
 		held, broken := 0, 0
 		for n, g := range []generator{
 			{txns: 5, processes: 3, keys: 2, stale: 25}, {txns: 6, processes: 2, keys: 2, stale: 20, fails: 10},
@@ -225,7 +225,7 @@ func TestWeakAgainstTheAxioms(t *testing.T) {
 				h := g.generate(rng)
 				want := newAxioms(h, level).holds(level)
 				v := judge(t, RWRegister(), h)
-				if v.Validity != harness.Unknown && (answerFor(v, level) == harness.Valid) != want {
+				if v.Validity != consistency.Unknown && (answerFor(v, level) == consistency.Valid) != want {
 					t.Fatalf("%s: %s %v, but the axioms say %t\n%s", level, v.Reason, v.Weaker, want, format(h))
 				}
 				if want {

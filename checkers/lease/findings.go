@@ -9,21 +9,22 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // findings counts what was wrong, and has the first example of each kind.
 type findings struct {
-	split, token, stuck harness.Anomaly
+	split, token, stuck consistency.Anomaly
 	expired             int // locks that were granted after a holder had not released them
 	err                 error
 }
 
 // note counts the first of some operations as wrong. The others, which may be nil, prove it.
-func note(a *harness.Anomaly, ops []*history.Pair, format string, args ...any) {
+func note(a *consistency.Anomaly, ops []*history.Pair, format string, args ...any) {
 	a.Count, a.Wrong = a.Count+1, append(a.Wrong, ops[0].Index)
-	proof := harness.Proof{Wrong: ops[0].Index, Key: ops[0].Key, Explanation: fmt.Sprintf(format, args...)}
+	proof := consistency.Proof{Wrong: ops[0].Index, Key: ops[0].Key, Explanation: fmt.Sprintf(format, args...)}
 	var witness []history.Pair
 	for _, p := range ops {
 		if p != nil {
@@ -52,8 +53,8 @@ func (f *findings) overlaps(l *lock) {
 			note(&f.split, []*history.Pair{t.Pair, longest.Pair, longest.renewal, longest.release},
 				"Process %s acquired lock %s while the lease of process %s was still valid for another %s. "+
 					"The earlier lease was granted at %s and had a duration of %s.%s",
-				who(t.Pair), t.Key, who(longest.Pair), harness.HowLong(longest.until-t.Return),
-				harness.At(longest.Return), harness.HowLong(lengthOf(longest.Pair)), renewalOf(longest))
+				who(t.Pair), t.Key, who(longest.Pair), prose.HowLong(longest.until-t.Return),
+				prose.At(longest.Return), prose.HowLong(lengthOf(longest.Pair)), renewalOf(longest))
 			f.confirm(longest, t)
 		case longest.release == nil:
 			f.expired++
@@ -69,7 +70,7 @@ func renewalOf(t *tenure) string {
 	if t.renewal == nil {
 		return ""
 	}
-	return " The server renewed it at " + harness.At(t.renewal.Return) + "."
+	return " The server renewed it at " + prose.At(t.renewal.Return) + "."
 }
 
 // tokens finds those that are not above one which was returned before they were asked for.
@@ -85,7 +86,7 @@ func (f *findings) tokens(l *lock) {
 		if f.token.Of++; highest != nil && t.token <= highest.token {
 			note(&f.token, []*history.Pair{t.Pair, highest.Pair},
 				"Process %s received token %d for lock %s, %s after process %s had received token %d.",
-				who(t.Pair), t.token, t.Key, harness.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
+				who(t.Pair), t.token, t.Key, prose.HowLong(t.Call-highest.Return), who(highest.Pair), highest.token)
 			f.confirm(highest, t)
 		}
 	}
@@ -114,7 +115,7 @@ func (f *findings) refusals(l *lock, strikes []history.Strike) {
 			note(&f.stuck, []*history.Pair{p, last, first},
 				"Requests for lock %s were refused for %s, although a lease lasts only %s. "+
 					"No process acquired the lock between %s and %s, and no fault was active.",
-				p.Key, harness.HowLong(p.Call-first.Return), harness.HowLong(length), harness.At(first.Return), harness.At(p.Call))
+				p.Key, prose.HowLong(p.Call-first.Return), prose.HowLong(length), prose.At(first.Return), prose.At(p.Call))
 		}
 	}
 }

@@ -20,8 +20,9 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // The functions of a history.
@@ -52,15 +53,17 @@ const (
 func Model() checkers.Model {
 	return checkers.Model{
 		Name: "lease", Doc: "an expiring lock per key; supports lease (takes milliseconds, returns a token or false), renew and release",
-		Functions: []string{Acquire, Renew, Release}, Checker: func(harness.Budget) harness.Checker { return Checker() },
+		Functions: []string{Acquire, Renew, Release}, Checker: func(consistency.Budget) consistency.Checker { return Checker() },
 		Accepts: func(h history.History) error { _, err := locksOf(h); return err },
 	}
 }
 
 // Checker returns the checker of harness.Leases.
-func Checker() harness.Checker { return checker{harness.CheckerFunc("lease", harness.Leases, check)} }
+func Checker() consistency.Checker {
+	return checker{consistency.CheckerFunc("lease", consistency.Leases, check)}
+}
 
-type checker struct{ harness.Checker }
+type checker struct{ consistency.Checker }
 
 // NeedsMore reports whether the history lacks requests for a lock that was held, or for one that had expired.
 func (c checker) NeedsMore(h history.History) bool {
@@ -153,16 +156,16 @@ func locksOf(h history.History) (map[string]*lock, error) {
 	return locks, nil
 }
 
-func check(_ context.Context, h history.History) (harness.Verdict, error) {
+func check(_ context.Context, h history.History) (consistency.Verdict, error) {
 	locks, err := locksOf(h)
 	if err != nil {
-		return harness.Verdict{}, err
+		return consistency.Verdict{}, err
 	}
 	found := findings{
-		split: harness.Anomaly{Name: linearizable.SplitLock, Guarantee: harness.Exclusive, Summary: "locks were granted while another process held them"},
-		token: harness.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: harness.Fencing,
+		split: consistency.Anomaly{Name: linearizable.SplitLock, Guarantee: consistency.Exclusive, Summary: "locks were granted while another process held them"},
+		token: consistency.Anomaly{Name: linearizable.TokenNotIncreasing, Guarantee: consistency.Fencing,
 			Summary: "fencing tokens were not greater than an earlier token"},
-		stuck: harness.Anomaly{Name: StuckLock, Guarantee: harness.Expires, Summary: "lock refusals occurred long after the last lease had expired"},
+		stuck: consistency.Anomaly{Name: StuckLock, Guarantee: consistency.Expires, Summary: "lock refusals occurred long after the last lease had expired"},
 	}
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
 		found.overlaps(locks[key])
@@ -172,7 +175,7 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 	v := found.verdict()
 	v.Ops, v.Keys = len(h.Pairs), len(locks)
 	v.Ledger = ledgerOf(h)
-	v.Phrases = map[string]harness.Phrase{
+	v.Phrases = map[string]consistency.Phrase{
 		Acquire: {Text: "granted {key} for {input} ms, token {output}", IfFalse: "reported {key} as held"},
 		Renew:   {Text: "renewed {key} for {input} ms"},
 		Release: {Text: "released {key}"},
@@ -182,8 +185,8 @@ func check(_ context.Context, h history.History) (harness.Verdict, error) {
 
 // ledgerOf accounts for the responses of a history that [locksOf] has accepted. A release or a renewal may find that its lease has expired,
 // whatever the client's clock says.
-func ledgerOf(h history.History) *harness.Ledger {
-	ledger := harness.NewLedger(h)
+func ledgerOf(h history.History) *consistency.Ledger {
+	ledger := consistency.NewLedger(h)
 	for i := range h.Pairs {
 		switch p := &h.Pairs[i]; {
 		case p.F == Release, p.F == Renew:
@@ -197,25 +200,25 @@ func ledgerOf(h history.History) *harness.Ledger {
 	return ledger
 }
 
-func (f *findings) verdict() harness.Verdict {
-	v := harness.Verdict{Weaker: map[harness.Guarantee]harness.Validity{}, Stats: map[string]any{"granted": f.split.Of, "expired": f.expired}}
-	v.Validity, v.Reason = harness.Valid, fmt.Sprintf("%s had exclusive holders and increasing tokens, and %s of them expired",
-		harness.Counted(f.split.Of, "lease"), harness.Number(f.expired))
+func (f *findings) verdict() consistency.Verdict {
+	v := consistency.Verdict{Weaker: map[consistency.Guarantee]consistency.Validity{}, Stats: map[string]any{"granted": f.split.Of, "expired": f.expired}}
+	v.Validity, v.Reason = consistency.Valid, fmt.Sprintf("%s had exclusive holders and increasing tokens, and %s of them expired",
+		prose.Counted(f.split.Of, "lease"), prose.Number(f.expired))
 	if f.stuck.Of < enough || f.expired == 0 {
-		v.Validity, v.Reason = harness.Unknown, "too few requests were for a lock that was held or had expired: run longer, or use fewer keys"
+		v.Validity, v.Reason = consistency.Unknown, "too few requests were for a lock that was held or had expired: run longer, or use fewer keys"
 		v.TooWeak = true
 	}
-	for _, a := range []harness.Anomaly{f.split, f.token, f.stuck} {
-		if v.Validity == harness.Valid || f.stuck.Of >= enough && a.Guarantee != harness.Expires {
-			v.Weaker[a.Guarantee] = harness.Valid
+	for _, a := range []consistency.Anomaly{f.split, f.token, f.stuck} {
+		if v.Validity == consistency.Valid || f.stuck.Of >= enough && a.Guarantee != consistency.Expires {
+			v.Weaker[a.Guarantee] = consistency.Valid
 		}
 		if a.Count > 0 {
-			a.Summary = fmt.Sprintf("%s of %s %s", harness.Number(a.Count), harness.Number(a.Of), a.Summary)
-			v.Weaker[a.Guarantee], v.Anomalies = harness.Invalid, append(v.Anomalies, a)
+			a.Summary = fmt.Sprintf("%s of %s %s", prose.Number(a.Count), prose.Number(a.Of), a.Summary)
+			v.Weaker[a.Guarantee], v.Anomalies = consistency.Invalid, append(v.Anomalies, a)
 		}
 	}
 	if len(v.Anomalies) > 0 {
-		v.Validity, v.Reason = harness.Invalid, v.Anomalies[0].Summary
+		v.Validity, v.Reason = consistency.Invalid, v.Anomalies[0].Summary
 		v.TooWeak = false
 	}
 	return v

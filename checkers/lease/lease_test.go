@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -62,7 +62,7 @@ func TestVerdicts(t *testing.T) {
 		for _, a := range v.Anomalies {
 			got += a.Name
 		}
-		if err != nil || got != c.want || (v.Validity == harness.Valid) != (c.want == "") {
+		if err != nil || got != c.want || (v.Validity == consistency.Valid) != (c.want == "") {
 			t.Errorf("%s: %v with %q, want %q; %v", name, v.Validity, got, c.want, err)
 		}
 	}
@@ -73,7 +73,7 @@ func TestALockThatNobodyElseWantedProvesNothing(t *testing.T) {
 	for i := range 20 {
 		s.grant(2000*i, i, int64(i))
 	}
-	if v, err := Checker().Check(t.Context(), s.History); err != nil || v.Validity != harness.Unknown || !v.TooWeak {
+	if v, err := Checker().Check(t.Context(), s.History); err != nil || v.Validity != consistency.Unknown || !v.TooWeak {
 		t.Errorf("%v, %v", v.Validity, err)
 	}
 }

@@ -4,19 +4,19 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 func TestAccessesFollowTheDeclarations(t *testing.T) {
 	d := Datatype[int]{Ops: []Op{
-		{F: "read", Phrase: harness.Phrase{Text: "stored", IfEmpty: "stored nothing"}},
+		{F: "read", Phrase: consistency.Phrase{Text: "stored", IfEmpty: "stored nothing"}},
 		{F: "peek", Aliases: []string{"top"}, ReadOnly: true},
 		{F: "pop", Takes: true},
 		{F: "shift", Kind: Dequeue},
 	}}
 	want := history.Accesses{"read": history.Writes, "peek": history.Reads, "top": history.Reads, "pop": history.Takes, "shift": history.Takes}
-	if got := harness.AccessesOf(d.Checker(harness.Budget{})); !maps.Equal(got, want) {
+	if got := consistency.AccessesOf(d.Checker(consistency.Budget{})); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

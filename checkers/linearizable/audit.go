@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -68,7 +68,7 @@ func (a *audit) failed(i int32) bool {
 func (a *audit) note(name string, wrong int32, show func() example) *flaw {
 	f := a.mention(name, wrong, show)
 	f.wrong = append(f.wrong, a.pair(wrong).Index)
-	if at := a.pair(wrong).Index; !a.brief && at != f.example.at && harness.WorthProving(len(f.wrong)) {
+	if at := a.pair(wrong).Index; !a.brief && at != f.example.at && consistency.WorthProving(len(f.wrong)) {
 		e := show()
 		e.at = at
 		f.more = append(f.more, e)

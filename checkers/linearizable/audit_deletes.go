@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // tellDeletes gives every delete a value of its own, so that the audit counts it like a write. One that failed may have

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
 )
 
 // A read may return the value of an indeterminate write that the system later rolls back, as on a deposed primary. The operations that

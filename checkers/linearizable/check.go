@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/capsize-dev/capsize/checkers/internal/once"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -25,7 +25,7 @@ const (
 
 type checker struct {
 	spec   *spec
-	budget harness.Budget
+	budget consistency.Budget
 }
 
 // Checker returns the checker of linearizability (Herlihy & Wing 1990) for the datatype: on every key, each operation
@@ -34,13 +34,13 @@ type checker struct {
 //
 // The budget of [harness.CheckOptions] takes precedence. Keys that are not decided within it are named in the
 // verdict. Once a violation is proven, the other keys get no more time than that took, unless EveryKey asks for all.
-func (d Datatype[S]) Checker(budget harness.Budget) harness.Checker {
+func (d Datatype[S]) Checker(budget consistency.Budget) consistency.Checker {
 	return checker{d.spec(), budget}
 }
 
 func (checker) Name() string { return "linearizable" }
 
-func (checker) Guarantee() harness.Guarantee { return harness.Linearizable }
+func (checker) Guarantee() consistency.Guarantee { return consistency.Linearizable }
 
 // Accesses declares what the operations do: see [harness.AccessesOf].
 func (c checker) Accesses() history.Accesses {
@@ -51,21 +51,21 @@ func (c checker) Accesses() history.Accesses {
 	return accesses
 }
 
-func (c checker) Check(ctx context.Context, h history.History) (harness.Verdict, error) {
-	asked := harness.CheckOptionsOf(ctx).Budget
+func (c checker) Check(ctx context.Context, h history.History) (consistency.Verdict, error) {
+	asked := consistency.CheckOptionsOf(ctx).Budget
 	c.budget.Time = cmp.Or(asked.Time, c.budget.Time, defaultTime)
 	c.budget.Memory = cmp.Or(asked.Memory, c.budget.Memory, defaultMemory)
 	keys, err := byKey(c.spec, h)
 	if err != nil {
-		return harness.Verdict{}, err
+		return consistency.Verdict{}, err
 	}
 	if reason := keys.vacuous(); reason != "" && !keys.mismatched {
-		return harness.Verdict{Keys: len(keys.keys), Ops: keys.taken, Reason: reason, Phrases: c.spec.phrases()}, nil
+		return consistency.Verdict{Keys: len(keys.keys), Ops: keys.taken, Reason: reason, Phrases: c.spec.phrases()}, nil
 	}
 	r := &run{checker: c, keys: keys, results: make([]result, len(keys.keys)), started: time.Now(), examples: map[string][]Operation{}}
 	r.check(ctx)
 	v := r.verdict(ctx)
-	once.Decide(ctx, &v)
+	weaker.DecideOnce(ctx, &v)
 	v.Ledger = r.ledger(h)
 	return v, nil
 }
@@ -87,10 +87,10 @@ type run struct {
 	checker
 	keys     *partition
 	results  []result
-	found    []harness.Anomaly
+	found    []consistency.Anomaly
 	examples map[string][]Operation // of the findings, by name
-	weaker   map[harness.Guarantee]harness.Validity
-	skipped  []harness.Guarantee // the weaker guarantees that were not searched for
+	weaker   map[consistency.Guarantee]consistency.Validity
+	skipped  []consistency.Guarantee // the weaker guarantees that were not searched for
 	// staleAtEnd is set if durability is unknown because the last read of a key is stale and not final.
 	staleAtEnd atomic.Bool
 	started    time.Time
@@ -125,12 +125,12 @@ func (r *run) check(ctx context.Context) {
 	for i := range all {
 		all[i] = i
 	}
-	harness.Progress(ctx, 0, len(all))
+	consistency.Progress(ctx, 0, len(all))
 	r.each(all, func(w *worker, _, key int) { r.decide(ctx, w, key, r.slice(len(all), 4)) })
 	r.persist(ctx)
 	r.audit(ctx)
 	r.findings(ctx)
-	harness.Progress(ctx, len(all), len(all))
+	consistency.Progress(ctx, len(all), len(all))
 }
 
 // persist decides the hard keys, until some time after the first violation.
@@ -139,7 +139,7 @@ func (r *run) persist(ctx context.Context) {
 	defer enough(nil)
 	var once sync.Once
 	note := func(i int) {
-		if r.results[i].answer == linear.Illegal && !harness.CheckOptionsOf(ctx).EveryKey {
+		if r.results[i].answer == linear.Illegal && !consistency.CheckOptionsOf(ctx).EveryKey {
 			once.Do(func() {
 				grace := max(time.Since(r.started), r.budget.Time/100)
 				time.AfterFunc(grace, func() { enough(errEnough) })
@@ -246,10 +246,10 @@ func (r *run) decide(ctx context.Context, w *worker, key int, slice time.Duratio
 		r.search(ctx, within, w, res, only)
 	}
 	if res.answer == linear.Illegal {
-		harness.TellFound(ctx)
+		consistency.TellFound(ctx)
 	}
 	if res.answer != linear.Undecided {
-		harness.Progress(ctx, int(r.done.Add(1)), len(r.results))
+		consistency.Progress(ctx, int(r.done.Add(1)), len(r.results))
 	}
 }
 

@@ -3,7 +3,7 @@ package linearizable
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -18,6 +18,6 @@ func TestPanicReachesTheCaller(t *testing.T) {
 		}
 	}()
 	pairs := []history.Pair{{F: "get", Outcome: history.OK, End: 1}}
-	_, err := d.Checker(harness.Budget{}).Check(t.Context(), history.History{Pairs: pairs})
+	_, err := d.Checker(consistency.Budget{}).Check(t.Context(), history.History{Pairs: pairs})
 	t.Error("no panic:", err)
 }

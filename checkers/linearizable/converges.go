@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers/convergence"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Convergence returns the checker of [harness.Converges] for the datatype. It returns nil if no operation reads an
 // object and leaves it as it is: then the replicas cannot be compared.
-func (c checker) Convergence() harness.Checker {
+func (c checker) Convergence() consistency.Checker {
 	if !slices.ContainsFunc(c.spec.ops, func(op Op) bool { return op.ReadOnly }) {
 		return nil
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // rolledBackCounts returns a flaw for each read of a counter that included an indeterminate increment which was later rolled back.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -61,7 +61,7 @@ type Op struct {
 	// Answer, where set, returns what Apply gets for a recorded output that others may write in more ways than one.
 	Answer func(recorded any) any
 	// Phrase, if set, is how reports describe a successful operation.
-	Phrase harness.Phrase
+	Phrase consistency.Phrase
 }
 
 func (op *Op) access() history.Access {

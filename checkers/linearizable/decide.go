@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // fastDecider is an exact algorithm for one family, or answers [linear.ErrUnfit]. An illegal answer names a few

@@ -4,31 +4,31 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // durable decides whether a key that is not linearizable has kept its acknowledged writes. It has if a read at the end
 // shows them, and has not if all final reads miss one. A last read that is stale but not final could mean either.
-func (r *run) durable(ctx context.Context, key int, v *view) harness.Validity {
+func (r *run) durable(ctx context.Context, key int, v *view) consistency.Validity {
 	if r.spec.isQueue() {
 		switch ops := r.keys.possibleOperations(key); {
 		case r.spec.overdue(ops) == nil:
-			return harness.Valid
+			return consistency.Valid
 		case r.spec.provenLoss(ops) == nil:
-			return harness.Unknown // the queue was not drained
+			return consistency.Unknown // the queue was not drained
 		}
-		return harness.Invalid
+		return consistency.Invalid
 	}
 
 	questions := v.readsByQuestion()
 	if len(questions) == 0 && !r.results[key].audited && r.decideAgain(ctx, v, v.only(-1, 0)) != linear.Legal {
-		return harness.Unknown
+		return consistency.Unknown
 	}
-	all := harness.Valid
+	all := consistency.Valid
 	for _, reads := range questions {
 		final := slices.DeleteFunc(slices.Clone(reads), func(i int32) bool { return !r.keys.isFinal(v.pair(i)) })
 		last := reads[len(reads)-1:]
@@ -40,9 +40,9 @@ func (r *run) durable(ctx context.Context, key int, v *view) harness.Validity {
 		switch {
 		case slices.ContainsFunc(last, func(i int32) bool { return r.isCurrent(ctx, key, v, i, marked) }):
 		case len(final) > 0 && !r.results[key].audited && r.allMiss(ctx, v, final):
-			return harness.Invalid
+			return consistency.Invalid
 		default:
-			all = harness.Unknown
+			all = consistency.Unknown
 			if !marked {
 				r.staleAtEnd.Store(true)
 			}
@@ -159,20 +159,20 @@ func (v *view) only(read int32, event int64) *linear.Object {
 // explainEnd adds to the findings of lost writes why unmarked reads prove them.
 func (r *run) explainEnd() {
 	for i := range r.found {
-		if a := &r.found[i]; a.Guarantee == harness.Durable && a.Name != LostUpdate {
+		if a := &r.found[i]; a.Guarantee == consistency.Durable && a.Name != LostUpdate {
 			a.Explanation += r.keys.whyFinal(slices.Index(r.keys.keys, a.Key))
 		}
 	}
 }
 
 // whyUnknown says what would help to decide the weaker guarantees that are unknown.
-func (r *run) whyUnknown() map[harness.Guarantee]string {
-	why := map[harness.Guarantee]string{}
+func (r *run) whyUnknown() map[consistency.Guarantee]string {
+	why := map[consistency.Guarantee]string{}
 	for _, g := range r.skipped {
-		why[g] = unneeded.Reason(g)
+		why[g] = weaker.UnneededReason(g)
 	}
-	if r.weaker[harness.Durable] == harness.Unknown && r.staleAtEnd.Load() {
-		why[harness.Durable] = words.LostOrLate
+	if r.weaker[consistency.Durable] == consistency.Unknown && r.staleAtEnd.Load() {
+		why[consistency.Durable] = words.LostOrLate
 	}
 	if len(why) == 0 {
 		return nil

@@ -3,7 +3,7 @@ package linearizable
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // A history that marks no final reads still shows a loss if a write stays missing for longer than replicas plausibly
@@ -104,5 +104,5 @@ func (p *partition) whyFinal(key int) string {
 		return ""
 	}
 	return fmt.Sprintf(" No read is marked as final, but the last %d reads all missed the write, over a period of %s with no active fault.",
-		len(reads), harness.HowLong(reads[len(reads)-1].Call-reads[0].Call))
+		len(reads), prose.HowLong(reads[len(reads)-1].Call-reads[0].Call))
 }

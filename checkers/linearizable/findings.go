@@ -7,10 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/checkers/internal/once"
-	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -23,11 +22,13 @@ func (r *run) audit(ctx context.Context) {
 		}
 	}
 	if r.spec.audits() {
-		r.each(bad, func(w *worker, _, key int) { r.results[key].merge(r.auditKey(w, key, len(bad) >= harness.MaxProofs)) })
-	} else if !harness.CheckOptionsOf(ctx).VerdictOnly {
+		r.each(bad, func(w *worker, _, key int) {
+			r.results[key].merge(r.auditKey(w, key, len(bad) >= consistency.MaxProofs))
+		})
+	} else if !consistency.CheckOptionsOf(ctx).VerdictOnly {
 		// The verdict is known, so counting the anomalies of a long history gets only as much time as finding the first.
 		limit := min(r.budget.Time/20, time.Until(r.end))
-		if r.keys.taken > unneeded.MaxOperations {
+		if r.keys.taken > weaker.MaxUnneededOperations {
 			limit = min(limit, time.Since(r.started))
 		}
 		ctx, cancel := context.WithTimeout(ctx, limit)
@@ -85,12 +86,12 @@ type candidate struct {
 
 // findings turns the flaws of all keys into findings, one of each name, and decides the weaker guarantees.
 func (r *run) findings(ctx context.Context) {
-	found, examples, more := map[string]*harness.Anomaly{}, map[string][]candidate{}, map[string][]candidate{}
+	found, examples, more := map[string]*consistency.Anomaly{}, map[string][]candidate{}, map[string][]candidate{}
 	for key := range r.results {
 		for _, f := range r.results[key].flaws {
 			a := found[f.name]
 			if a == nil {
-				a = &harness.Anomaly{Name: f.name}
+				a = &consistency.Anomaly{Name: f.name}
 				found[f.name] = a
 			}
 			a.Wrong = append(a.Wrong, f.wrong...)
@@ -114,7 +115,7 @@ func (r *run) findings(ctx context.Context) {
 		for _, c := range all {
 			if c.proven || !refuted(r.spec, c.ops) {
 				r.show(ctx, a, c.key, c.example)
-				if !harness.CheckOptionsOf(ctx).VerdictOnly {
+				if !consistency.CheckOptionsOf(ctx).VerdictOnly {
 					r.addProofs(a, slices.Concat(all, more[name]))
 				}
 				r.found = append(r.found, *a)
@@ -122,31 +123,31 @@ func (r *run) findings(ctx context.Context) {
 			}
 		}
 	}
-	if !harness.CheckOptionsOf(ctx).VerdictOnly && len(r.found) > 0 {
-		if once.IsNeeded(ctx) {
+	if !consistency.CheckOptionsOf(ctx).VerdictOnly && len(r.found) > 0 {
+		if weaker.NeedsOnce(ctx) {
 			r.findRepeats(ctx)
 		}
 		r.findWeaker(ctx)
 	}
 	r.summarize()
-	slices.SortStableFunc(r.found, func(a, b harness.Anomaly) int { return cmp.Compare(clarity(a.Name), clarity(b.Name)) })
+	slices.SortStableFunc(r.found, func(a, b consistency.Anomaly) int { return cmp.Compare(clarity(a.Name), clarity(b.Name)) })
 }
 
 // addProofs adds the proofs of the wrong operations. Like the example, each must stand a second opinion.
-func (r *run) addProofs(a *harness.Anomaly, all []candidate) {
+func (r *run) addProofs(a *consistency.Anomaly, all []candidate) {
 	all = slices.DeleteFunc(all, func(c candidate) bool {
 		_, wrong := slices.BinarySearch(a.Wrong, c.at)
 		return !wrong || c.spare
 	})
 	slices.SortStableFunc(all, func(a, b candidate) int { return a.at - b.at })
-	for _, c := range harness.Spread(all, harness.MaxProofs) {
+	for _, c := range consistency.Spread(all, consistency.MaxProofs) {
 		if !c.proven && refuted(r.spec, c.ops) {
 			continue
 		}
 		if r.spec.fast == counters {
 			c.ops = r.withRealSums(c.key, c.ops)
 		}
-		p := harness.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: c.explanation(), Focus: c.focus()}
+		p := consistency.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: c.explanation(), Focus: c.focus()}
 		for _, op := range c.ops {
 			p.Ops = append(p.Ops, op.Recorded.Index)
 		}
@@ -155,7 +156,7 @@ func (r *run) addProofs(a *harness.Anomaly, all []candidate) {
 }
 
 // show completes a finding with an example.
-func (r *run) show(ctx context.Context, a *harness.Anomaly, key int, e example) {
+func (r *run) show(ctx context.Context, a *consistency.Anomaly, key int, e example) {
 	a.Key, a.Explanation, a.Impossible = r.keys.keys[key], e.explanation(), e.at
 	a.Focus = e.focus()
 	a.Witness, r.examples[a.Name] = nil, e.ops

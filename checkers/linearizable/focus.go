@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // explanation returns the sentence of an example as it is shown.
@@ -22,8 +22,8 @@ func (e *example) explanation() string {
 }
 
 // focus returns what the sentence of an example is about. The reads of an example have only the elements that matter.
-func (e *example) focus() harness.Focus {
-	focus := harness.Focus{Missed: e.missed}
+func (e *example) focus() consistency.Focus {
+	focus := consistency.Focus{Missed: e.missed}
 	_, focus.Elements = e.hiddenDifference()
 	seen := map[any]bool{}
 	for i := range e.ops {

@@ -1,13 +1,13 @@
 package linearizable
 
 import (
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Lags implements [harness.LagChecker]. A queue lags while it owes an element; an object without reads, such as a lock, never does.
 func (c checker) Lags(h history.History) bool {
-	if replicas, ok := c.Convergence().(harness.LagChecker); ok {
+	if replicas, ok := c.Convergence().(consistency.LagChecker); ok {
 		return replicas.Lags(h)
 	}
 	if !c.spec.isQueue() {

@@ -3,14 +3,14 @@ package linearizable
 import (
 	"fmt"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // ledger accounts for the responses of each key.
-func (r *run) ledger(h history.History) *harness.Ledger {
-	ledger := harness.NewLedger(h)
+func (r *run) ledger(h history.History) *consistency.Ledger {
+	ledger := consistency.NewLedger(h)
 	for key := range r.results {
 		undecided := ""
 		if res := &r.results[key]; res.answer == linear.Undecided {

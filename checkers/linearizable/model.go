@@ -4,14 +4,14 @@ import (
 	"errors"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // Model returns the datatype as the catalogue lists it.
 func (d Datatype[S]) Model() checkers.Model { return d.spec().model(d.Doc, d.Checker) }
 
-func (s *spec) model(doc string, checker func(harness.Budget) harness.Checker) checkers.Model {
+func (s *spec) model(doc string, checker func(consistency.Budget) consistency.Checker) checkers.Model {
 	m := checkers.Model{Name: s.name, Doc: doc, Accepts: s.acceptsAll, Checker: checker, Common: true}
 	for _, op := range s.ops {
 		m.Common = m.Common && op.Kind != Other && op.fitsName()

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // findRepeats adds a finding that breaks [harness.ExactlyOnce] if a queue or a counter has applied a write twice. Their other findings may
@@ -32,15 +32,15 @@ func (r *run) findRepeats(ctx context.Context) {
 			continue
 		}
 
-		at := slices.IndexFunc(r.found, func(a harness.Anomaly) bool { return a.Name == name })
+		at := slices.IndexFunc(r.found, func(a consistency.Anomaly) bool { return a.Name == name })
 		if at < 0 {
 			at = len(r.found)
-			r.found = append(r.found, harness.Anomaly{Name: name, AtLeast: true})
+			r.found = append(r.found, consistency.Anomaly{Name: name, AtLeast: true})
 		}
 		a := &r.found[at]
 		a.Wrong = append(a.Wrong, f.wrong...)
 		r.show(ctx, a, key, f.example)
-		a.Guarantee = harness.ExactlyOnce
+		a.Guarantee = consistency.ExactlyOnce
 		return
 	}
 }

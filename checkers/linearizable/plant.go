@@ -5,8 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // planter plants violations into the histories of single objects.
@@ -19,9 +20,9 @@ type planter struct {
 }
 
 // plant returns [harness.Verdict.Plant]. It does nothing before it is needed.
-func (r *run) plant() func(op int) []harness.Violation {
+func (r *run) plant() func(op int) []consistency.Violation {
 	p := &planter{run: r, explained: map[int32]*explained{}, left: int64(10*len(r.keys.pairs) + 20_000)}
-	return func(op int) []harness.Violation {
+	return func(op int) []consistency.Violation {
 		if p.keyOf == nil {
 			p.keyOf = make([]int32, len(r.keys.pairs))
 			for key := range r.keys.keys {
@@ -63,24 +64,24 @@ func (r *run) whyUndetected() map[string]string {
 	if exposed == 0 || 4*exposed < elements {
 		return nil
 	}
-	cause := harness.Number(indeterminate) + " dequeues were indeterminate, and each could hide a lost message"
+	cause := prose.Number(indeterminate) + " dequeues were indeterminate, and each could hide a lost message"
 	if indeterminate == 1 {
 		cause = "1 dequeue was indeterminate, and could hide a lost message"
 	}
-	return map[string]string{harness.LostWrite: cause}
+	return map[string]string{consistency.LostWrite: cause}
 }
 
 // violations names the ways in which an operation can go wrong.
-func (p *planter) violations(at int) (all []harness.Violation) {
-	can := func(kind string, try func(x *explained, i int32) harness.Planted) {
-		all = append(all, harness.Violation{Kind: kind, Try: func() harness.Planted {
+func (p *planter) violations(at int) (all []consistency.Violation) {
+	can := func(kind string, try func(x *explained, i int32) consistency.Planted) {
+		all = append(all, consistency.Violation{Kind: kind, Try: func() consistency.Planted {
 			x := p.explain(p.keyOf[at])
 			if x.order == nil {
-				return harness.NotPlanted
+				return consistency.NotPlanted
 			}
 			planted := try(x, x.find(at))
-			if planted == harness.Impossible && x.spec.fast == general { // maybe its answers never change
-				return harness.NotPlanted
+			if planted == consistency.Impossible && x.spec.fast == general { // maybe its answers never change
+				return consistency.NotPlanted
 			}
 			return planted
 		}})
@@ -92,7 +93,7 @@ func (p *planter) violations(at int) (all []harness.Violation) {
 		return nil
 	}
 	if spec.reads(&op) {
-		can(harness.StaleRead, (*explained).answerStale)
+		can(consistency.StaleRead, (*explained).answerStale)
 	}
 	if op.observes() || op.Recorded.Final { // nobody looks after the final reads
 		return all
@@ -100,18 +101,18 @@ func (p *planter) violations(at int) (all []harness.Violation) {
 	switch spec.fast {
 	case queues, unorderedQueues:
 		if op.op.Kind == Enqueue {
-			can(harness.LostWrite, (*explained).loseElement)
-			can(harness.Duplicate, (*explained).deliverTwice)
+			can(consistency.LostWrite, (*explained).loseElement)
+			can(consistency.Duplicate, (*explained).deliverTwice)
 		}
 		if op.op.Kind == Enqueue && spec.fast == queues {
-			can(harness.Reordered, (*explained).overtake)
+			can(consistency.Reordered, (*explained).overtake)
 		}
 		return all
 	case lists:
-		can(harness.Duplicate, (*explained).appendTwice)
-		can(harness.Reordered, (*explained).swap)
+		can(consistency.Duplicate, (*explained).appendTwice)
+		can(consistency.Reordered, (*explained).swap)
 	}
-	can(harness.LostWrite, (*explained).lose)
+	can(consistency.LostWrite, (*explained).lose)
 	return all
 }
 
@@ -214,17 +215,17 @@ func (x *explained) span(i int32) (from, to int) {
 }
 
 // answerStale makes an operation return what it would have returned before the newest change that it had to see.
-func (x *explained) answerStale(reader int32) harness.Planted {
+func (x *explained) answerStale(reader int32) consistency.Planted {
 	for place := x.change[x.place[reader]]; place >= 0; place = x.change[place] {
 		if change := x.order[place]; x.object.Ops[change].Precedes(&x.object.Ops[reader]) {
 			from, _ := x.span(change)
-			if old, known := x.before(from, reader); known && x.judge(reader, from, old) == harness.Found {
-				return harness.Found
+			if old, known := x.before(from, reader); known && x.judge(reader, from, old) == consistency.Found {
+				return consistency.Found
 			}
 			break // the old answer is right again
 		}
 	}
-	return harness.Impossible
+	return consistency.Impossible
 }
 
 // mostTried bounds how many operations are tried: those that may have seen a write, and those whose answer another
@@ -232,28 +233,28 @@ func (x *explained) answerStale(reader int32) harness.Planted {
 const mostTried = 50
 
 // lose makes a write disappear, with the later ones up to the next read that shows it.
-func (x *explained) lose(write int32) harness.Planted {
+func (x *explained) lose(write int32) consistency.Planted {
 	ops, place := x.object.Ops, int(x.place[write])
 	if ops[write].Kind != linear.Append && x.states[place] == x.states[place+1] {
-		return harness.Impossible // it changed nothing
+		return consistency.Impossible // it changed nothing
 	}
 	from, _ := x.span(write)
-	planted, readers := harness.Unseen, 0
+	planted, readers := consistency.Unseen, 0
 	for reader := write + 1; int(reader) < len(ops) && readers < mostTried; reader++ {
 		if x.calls[reader] == nil || !ops[write].Precedes(&ops[reader]) {
 			continue
 		}
 		readers++
 		if x.states[x.place[reader]] == x.states[from] {
-			return harness.Impossible // the later writes had brought back what was there before
+			return consistency.Impossible // the later writes had brought back what was there before
 		}
 		// Of the writes that ran at the same time, all are lost, or only those that came later.
 		for _, from := range []int{from, place} {
 			old, known := x.before(from, reader)
-			if planted = harness.NotPlanted; !known {
+			if planted = consistency.NotPlanted; !known {
 				continue
 			}
-			if planted = x.judge(reader, from, old); planted != harness.Missed {
+			if planted = x.judge(reader, from, old); planted != consistency.Missed {
 				return planted
 			}
 		}
@@ -300,7 +301,7 @@ func (x *explained) as(reader, other int32) linear.Op {
 
 // judge reports whether it is noticed that an operation returned something else: whether no order fits from a place of
 // the known one on until the operation had returned.
-func (x *explained) judge(changed int32, from int, to linear.Op) harness.Planted {
+func (x *explained) judge(changed int32, from int, to linear.Op) consistency.Planted {
 	part := linear.Object{Elements: x.object.Elements, Values: x.object.Values}
 	_, end := x.span(changed)
 	for _, i := range x.order[from:end] {
@@ -331,7 +332,7 @@ func (x *explained) judge(changed int32, from int, to linear.Op) harness.Planted
 	return outcome[answer]
 }
 
-var outcome = map[linear.Answer]harness.Planted{linear.Legal: harness.Missed, linear.Illegal: harness.Found}
+var outcome = map[linear.Answer]consistency.Planted{linear.Legal: consistency.Missed, linear.Illegal: consistency.Found}
 
 // begun is a model that begins in another state.
 type begun struct {

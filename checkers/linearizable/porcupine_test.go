@@ -5,7 +5,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -30,11 +30,11 @@ func TestPorcupine(t *testing.T) {
 	if err := d.Verify(boxOps...); err != nil {
 		t.Error(err)
 	}
-	v, err := d.Checker(harness.Budget{}).Check(t.Context(), history.History{Pairs: []history.Pair{
+	v, err := d.Checker(consistency.Budget{}).Check(t.Context(), history.History{Pairs: []history.Pair{
 		{F: "put", Input: int64(1), Outcome: history.OK, Index: 0, End: 1},
 		{F: "get", Output: int64(2), Outcome: history.OK, Index: 2, End: 3},
 	}})
-	if err != nil || v.Validity != harness.Invalid {
+	if err != nil || v.Validity != consistency.Invalid {
 		t.Errorf("%v, %s: %s", err, v.Validity, v.Reason)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // refuteTime bounds the referee. Counterexamples are small, so it hardly ever needs more than a millisecond.

@@ -3,8 +3,8 @@ package linearizable
 import (
 	"fmt"
 
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
 )
 
 // witnessOf returns the operation that shows that a value was in place at a time: its write, if that had returned.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // written is a value of a register.

@@ -5,46 +5,46 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // findSequential decides whether one order of the operations on all keys keeps the order of each process (Lamport
 // 1979). If there is none, a finding proves that.
-func (r *run) findSequential(ctx context.Context) harness.Validity {
-	if slices.ContainsFunc(r.found, func(a harness.Anomaly) bool { return a.Name == PhantomRead && a.Breaks(harness.Sequential) }) {
-		return harness.Invalid
+func (r *run) findSequential(ctx context.Context) consistency.Validity {
+	if slices.ContainsFunc(r.found, func(a consistency.Anomaly) bool { return a.Name == PhantomRead && a.Breaks(consistency.Sequential) }) {
+		return consistency.Invalid
 	}
 	answer, illegal := r.sequentialHistory(ctx)
 
 	// The examples of findings were chosen by real time. They may lack a write that explains them in another order.
 	for i := range r.found {
 		a := &r.found[i]
-		if answer != harness.Invalid || !r.results[slices.Index(r.keys.keys, a.Key)].audited {
-			withdraw(a, harness.Sequential)
+		if answer != consistency.Invalid || !r.results[slices.Index(r.keys.keys, a.Key)].audited {
+			withdraw(a, consistency.Sequential)
 		}
 	}
-	breaks := func(a harness.Anomaly) bool { return a.Breaks(harness.Sequential) }
-	if answer != harness.Invalid || slices.ContainsFunc(r.found, breaks) {
+	breaks := func(a consistency.Anomaly) bool { return a.Breaks(consistency.Sequential) }
+	if answer != consistency.Invalid || slices.ContainsFunc(r.found, breaks) {
 		return answer
 	}
-	if len(r.spec.split(illegal)) == 1 && r.provenByExample(ctx, harness.Sequential) {
+	if len(r.spec.split(illegal)) == 1 && r.provenByExample(ctx, consistency.Sequential) {
 		return answer
 	}
 
-	ops := r.shrinkerFor(harness.Sequential).shrink(ctx, illegal)
+	ops := r.shrinkerFor(consistency.Sequential).shrink(ctx, illegal)
 	few := r.keys.keyed(r.spec.split(ops))
 	explanation := few.explainSequential(few.sequential(ctx).Steps)
-	r.found = append(r.found, r.spec.sessionAnomaly(NonSequential, harness.Sequential, ops, explanation))
-	return harness.Invalid
+	r.found = append(r.found, r.spec.sessionAnomaly(NonSequential, consistency.Sequential, ops, explanation))
+	return consistency.Invalid
 }
 
 // withdraw takes a guarantee from those that a finding breaks.
-func withdraw(a *harness.Anomaly, g harness.Guarantee) {
-	rest := slices.DeleteFunc(append([]harness.Guarantee{a.Guarantee}, a.Also...), func(h harness.Guarantee) bool { return h == g })
+func withdraw(a *consistency.Anomaly, g consistency.Guarantee) {
+	rest := slices.DeleteFunc(append([]consistency.Guarantee{a.Guarantee}, a.Also...), func(h consistency.Guarantee) bool { return h == g })
 	if len(rest) == 0 {
-		rest = []harness.Guarantee{harness.Linearizable}
+		rest = []consistency.Guarantee{consistency.Linearizable}
 	}
 	a.Guarantee = rest[0]
 	a.Also = rest[1:]
@@ -52,15 +52,15 @@ func withdraw(a *harness.Anomaly, g harness.Guarantee) {
 
 // sequentialHistory decides whether the history is sequentially consistent. If it is not, it returns the operations on
 // the keys that show it.
-func (r *run) sequentialHistory(ctx context.Context) (harness.Validity, []Operation) {
-	if r.skips(ctx, harness.Sequential) {
-		return harness.Unknown, nil
+func (r *run) sequentialHistory(ctx context.Context) (consistency.Validity, []Operation) {
+	if r.skips(ctx, consistency.Sequential) {
+		return consistency.Unknown, nil
 	}
-	each, key := r.haveAll(ctx, harness.Sequential)
+	each, key := r.haveAll(ctx, consistency.Sequential)
 	switch {
-	case each == harness.Invalid:
+	case each == consistency.Invalid:
 		return each, r.keys.possibleOperations(key)
-	case each == harness.Valid && len(r.results) == 1 && r.keys.initial == 0 && r.spec.fast != lists && r.spec.fast != sets:
+	case each == consistency.Valid && len(r.results) == 1 && r.keys.initial == 0 && r.spec.fast != lists && r.spec.fast != sets:
 		// The order of the only key was replayed, and no initial write has to come first in it.
 		return each, nil
 	}

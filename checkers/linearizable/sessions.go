@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/sessions"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 )
 
 // keyed is operations on several keys, prepared for package sessions.
@@ -174,8 +174,8 @@ func withoutValues(ops []Operation, gone []bool) []Operation {
 
 // sessionAnomaly returns a finding whose counterexample may span keys. It is attributed to the last operation that
 // returned something.
-func (s *spec) sessionAnomaly(name string, g harness.Guarantee, ops []Operation, explanation string) harness.Anomaly {
-	a := harness.Anomaly{Name: name, Guarantee: g, Explanation: explanation, Impossible: -1, Count: 1, AtLeast: true}
+func (s *spec) sessionAnomaly(name string, g consistency.Guarantee, ops []Operation, explanation string) consistency.Anomaly {
+	a := consistency.Anomaly{Name: name, Guarantee: g, Explanation: explanation, Impossible: -1, Count: 1, AtLeast: true}
 	if len(s.split(ops)) == 1 {
 		a.Key = s.keyOf(ops[0])
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers/internal/sessions"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // maxListed is how many operations an explanation lists.
@@ -73,7 +73,7 @@ func (k keyed) byProcess(ops []Operation) string {
 		parts = append(parts, fmt.Sprintf("Process %d %s", process, strings.Join(did[process], ", then ")))
 	}
 	if more := len(ops) - maxListed; more > 0 {
-		parts = append(parts, "The counterexample also has "+harness.Counted(more, "later operation"))
+		parts = append(parts, "The counterexample also has "+prose.Counted(more, "later operation"))
 	}
 	return strings.Join(parts, ". ")
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // shrinker leaves operations out of an illegal history as long as it stays illegal. It leaves out only what can never

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -123,8 +123,8 @@ func (s *spec) find(f string) (op uint8, known bool) {
 }
 
 // phrases returns how reports describe each function, under its name and its aliases.
-func (s *spec) phrases() map[string]harness.Phrase {
-	phrases := map[string]harness.Phrase{}
+func (s *spec) phrases() map[string]consistency.Phrase {
+	phrases := map[string]consistency.Phrase{}
 	for _, n := range s.names {
 		if phrase := s.ops[n.op].Phrase; phrase.Text != "" {
 			phrases[n.name] = phrase

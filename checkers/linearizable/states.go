@@ -1,7 +1,7 @@
 package linearizable
 
 import (
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 

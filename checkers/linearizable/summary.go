@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // counts says how many operations of a history could have been wrong in some way.
@@ -68,7 +68,7 @@ func (r *run) summarize() {
 	c := r.keys.count()
 	for i := range r.found {
 		a := &r.found[i]
-		count, least := harness.Number(a.Count), ""
+		count, least := prose.Number(a.Count), ""
 		if a.AtLeast {
 			least = "at least "
 		}
@@ -84,12 +84,12 @@ func (r *run) summarize() {
 			} else if s.passive {
 				said = "were " + said
 			}
-			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, harness.Counted(a.Of, s.noun), said)
+			a.Summary = fmt.Sprintf("%s%s of %s %s", least, count, prose.Counted(a.Of, s.noun), said)
 		} else if a.Summary = meaning(a.Name); a.Count > 1 {
 			a.Summary += fmt.Sprintf(" (shown by %s%s %s)", least, count, r.keys.pluralNoun(a.Wrong))
 		}
 		if a.Staleness >= time.Microsecond {
-			a.Summary += ", by up to " + harness.HowLong(a.Staleness)
+			a.Summary += ", by up to " + prose.HowLong(a.Staleness)
 		}
 	}
 }

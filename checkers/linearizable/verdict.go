@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/checkers"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const nothingWritten = "nothing was written, so no read could have missed a write"
@@ -26,8 +27,8 @@ func (p *partition) vacuous() string {
 	return ""
 }
 
-func (r *run) verdict(ctx context.Context) harness.Verdict {
-	v := harness.Verdict{
+func (r *run) verdict(ctx context.Context) consistency.Verdict {
+	v := consistency.Verdict{
 		Keys: len(r.keys.keys), Ops: r.keys.taken, Anomalies: r.found, Weaker: r.weaker, Stats: r.stats(ctx),
 		WhyUnknown: r.whyUnknown(), Plant: r.plant(), WhyUndetected: r.whyUndetected(), Phrases: r.spec.phrases(),
 	}
@@ -43,11 +44,11 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 			causes[res.cause.Error()] = true
 		}
 	}
-	undecided, keys := "", harness.Counted(v.Keys, "key")
+	undecided, keys := "", prose.Counted(v.Keys, "key")
 	if len(open) > 0 {
 		undecided = fmt.Sprintf("%d of %s %s still undecided after %s (%s)", len(open), keys, words.IsAre(len(open)),
-			harness.HowLong(time.Since(r.started)), sorted(causes))
-		if names := harness.Listed(open, 5); names != "" {
+			prose.HowLong(time.Since(r.started)), sorted(causes))
+		if names := prose.Listed(open, 5); names != "" {
 			undecided += ": " + names
 		}
 	}
@@ -57,7 +58,7 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 	}
 	switch {
 	case bad > 0:
-		v.Validity = harness.Invalid
+		v.Validity = consistency.Invalid
 		v.Reason = fmt.Sprintf("%d of %s %s not linearizable", bad, keys, words.IsAre(bad))
 		if undecided != "" {
 			v.Reason += "; " + undecided
@@ -67,8 +68,8 @@ func (r *run) verdict(ctx context.Context) harness.Verdict {
 	case vacuous != "":
 		v.Reason = vacuous
 	default:
-		v.Validity = harness.Valid
-		v.Reason = fmt.Sprintf("%s on %s %s linearizable", harness.Counted(v.Ops, r.spec.noun+" operation"), keys, words.IsAre(v.Ops))
+		v.Validity = consistency.Valid
+		v.Reason = fmt.Sprintf("%s on %s %s linearizable", prose.Counted(v.Ops, r.spec.noun+" operation"), keys, words.IsAre(v.Ops))
 	}
 	return v
 }
@@ -105,7 +106,7 @@ func (r *result) progress() string {
 	if r.placed == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (the search linearized at most %d of %s)", r.placed, harness.Counted(r.of, "operation"))
+	return fmt.Sprintf(" (the search linearized at most %d of %s)", r.placed, prose.Counted(r.of, "operation"))
 }
 
 func sorted(set map[string]bool) string {

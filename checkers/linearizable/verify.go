@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -149,11 +149,11 @@ func (v *verifier) fits(pairs []history.Pair) bool {
 func (v *verifier) verify(pairs []history.Pair) error {
 	fits := v.fits(pairs)
 	for _, s := range v.specs {
-		verdict, err := checker{spec: s}.Check(harness.CheckOptions{VerdictOnly: true}.With(context.Background()), history.History{Pairs: pairs})
+		verdict, err := checker{spec: s}.Check(consistency.CheckOptions{VerdictOnly: true}.With(context.Background()), history.History{Pairs: pairs})
 		if err != nil {
 			return err
 		}
-		if len(verdict.Undecided) > 0 || fits == (verdict.Validity == harness.Invalid) {
+		if len(verdict.Undecided) > 0 || fits == (verdict.Validity == consistency.Invalid) {
 			found := "no legal order"
 			if fits {
 				found = "a legal order"

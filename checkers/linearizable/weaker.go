@@ -6,16 +6,15 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/capsize-dev/capsize/checkers/internal/once"
-	"github.com/capsize-dev/capsize/checkers/internal/unneeded"
-	"github.com/capsize-dev/capsize/checkers/linear"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // weakerGuarantees are the guarantees that a history has if each of its keys has them.
-var weakerGuarantees = [...]harness.Guarantee{
-	harness.DefiniteErrors, harness.Durable, harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites,
+var weakerGuarantees = [...]consistency.Guarantee{
+	consistency.DefiniteErrors, consistency.Durable, consistency.ReadYourWrites, consistency.MonotonicReads, consistency.LinearizableWrites,
 }
 
 // view is a history of one object, in numbers. Its failed writes are pending: only definite errors are about them.
@@ -31,36 +30,36 @@ type view struct {
 // findWeaker decides which weaker guarantees the history has. A guarantee is broken if a finding breaks it. For any
 // other that is broken it adds a finding.
 func (r *run) findWeaker(ctx context.Context) {
-	r.weaker = map[harness.Guarantee]harness.Validity{}
+	r.weaker = map[consistency.Guarantee]consistency.Validity{}
 	for _, g := range weakerGuarantees {
-		if slices.ContainsFunc(r.found, func(a harness.Anomaly) bool { return a.Breaks(g) }) {
-			r.weaker[g] = harness.Invalid
+		if slices.ContainsFunc(r.found, func(a consistency.Anomaly) bool { return a.Breaks(g) }) {
+			r.weaker[g] = consistency.Invalid
 			continue
 		}
 		if r.skips(ctx, g) {
-			r.weaker[g] = harness.Unknown
+			r.weaker[g] = consistency.Unknown
 			continue
 		}
 		validity, key := r.haveAll(ctx, g)
-		if validity == harness.Invalid && !r.attribute(ctx, key, g) {
-			validity = harness.Unknown
+		if validity == consistency.Invalid && !r.attribute(ctx, key, g) {
+			validity = consistency.Unknown
 		}
 		r.weaker[g] = validity
 	}
-	r.weaker[harness.Sequential] = r.findSequential(ctx)
+	r.weaker[consistency.Sequential] = r.findSequential(ctx)
 	r.explainEnd()
 }
 
 // attribute finds or adds a finding for a guarantee that a key breaks, and reports whether that succeeded.
-func (r *run) attribute(ctx context.Context, key int, g harness.Guarantee) bool {
+func (r *run) attribute(ctx context.Context, key int, g consistency.Guarantee) bool {
 	return r.provenByLoss(ctx, key, g) || r.provenByDirtyRead(ctx, key, g) || r.provenByExample(ctx, g) || r.proveWeaker(ctx, key, g)
 }
 
 // provenByDirtyRead reports whether the writes of a key fail to be linearizable only because of dirty reads. It then notes that in
 // their finding, whose example may be one that breaks less.
-func (r *run) provenByDirtyRead(ctx context.Context, key int, g harness.Guarantee) bool {
-	at := slices.IndexFunc(r.found, func(a harness.Anomaly) bool { return a.Name == DirtyRead })
-	if g != harness.LinearizableWrites || at < 0 {
+func (r *run) provenByDirtyRead(ctx context.Context, key int, g consistency.Guarantee) bool {
+	at := slices.IndexFunc(r.found, func(a consistency.Anomaly) bool { return a.Name == DirtyRead })
+	if g != consistency.LinearizableWrites || at < 0 {
 		return false
 	}
 
@@ -86,12 +85,12 @@ func (r *run) provenByDirtyRead(ctx context.Context, key int, g harness.Guarante
 
 // skips reports whether a weaker guarantee is left undecided, and notes that for a long history. Durability never is, because lost data
 // is the finding that matters most.
-func (r *run) skips(ctx context.Context, g harness.Guarantee) bool {
-	isAudited := r.spec.audits() && g != harness.Sequential && g != harness.LinearizableWrites
-	isLong := r.keys.taken > unneeded.MaxOperations
+func (r *run) skips(ctx context.Context, g consistency.Guarantee) bool {
+	isAudited := r.spec.audits() && g != consistency.Sequential && g != consistency.LinearizableWrites
+	isLong := r.keys.taken > weaker.MaxUnneededOperations
 	// Writes that may be applied in any order make even a short history slow to search.
-	isCheap := !isLong && !once.IsNeeded(ctx)
-	if isCheap || isAudited || g == harness.Durable || harness.IsNeeded(ctx, g, harness.Linearizable) {
+	isCheap := !isLong && !weaker.NeedsOnce(ctx)
+	if isCheap || isAudited || g == consistency.Durable || consistency.IsNeeded(ctx, g, consistency.Linearizable) {
 		return false
 	}
 	if isLong {
@@ -102,9 +101,9 @@ func (r *run) skips(ctx context.Context, g harness.Guarantee) bool {
 
 // provenByLoss reports whether the writes of a key fail to be linearizable only because some are lost. It then notes
 // that in the finding of the loss.
-func (r *run) provenByLoss(ctx context.Context, key int, g harness.Guarantee) bool {
-	at := slices.IndexFunc(r.found, func(a harness.Anomaly) bool { return a.Name == LostWrite || a.Name == LostDelete })
-	if g != harness.LinearizableWrites || at < 0 {
+func (r *run) provenByLoss(ctx context.Context, key int, g consistency.Guarantee) bool {
+	at := slices.IndexFunc(r.found, func(a consistency.Anomaly) bool { return a.Name == LostWrite || a.Name == LostDelete })
+	if g != consistency.LinearizableWrites || at < 0 {
 		return false
 	}
 	v := r.view(r.workers[0], key, true)
@@ -116,17 +115,17 @@ func (r *run) provenByLoss(ctx context.Context, key int, g harness.Guarantee) bo
 }
 
 // provenByExample looks for a finding whose example breaks a guarantee that is known to be broken, and notes that.
-func (r *run) provenByExample(ctx context.Context, g harness.Guarantee) bool {
-	if r.spec.audits() || g == harness.DefiniteErrors {
+func (r *run) provenByExample(ctx context.Context, g consistency.Guarantee) bool {
+	if r.spec.audits() || g == consistency.DefiniteErrors {
 		return false // there it is counted apart
 	}
 	for i := range r.found {
 		a := &r.found[i]
-		if g == harness.Durable && (a.Name == StaleRead || r.spec.isQueue()) {
+		if g == consistency.Durable && (a.Name == StaleRead || r.spec.isQueue()) {
 			continue // it is illegal without other reads, but it shows no loss
 		}
 		if r.shrinkerFor(g).illegal(ctx, r.relaxed(g, r.examples[a.Name], nil)) {
-			if a.Guarantee == harness.Linearizable {
+			if a.Guarantee == consistency.Linearizable {
 				a.Guarantee = g
 			} else {
 				a.Also = append(slices.Clone(a.Also), g)
@@ -138,15 +137,15 @@ func (r *run) provenByExample(ctx context.Context, g harness.Guarantee) bool {
 }
 
 // haveAll decides whether every key has a guarantee, and returns the first one that has not.
-func (r *run) haveAll(ctx context.Context, g harness.Guarantee) (all harness.Validity, first int) {
+func (r *run) haveAll(ctx context.Context, g consistency.Guarantee) (all consistency.Validity, first int) {
 	var bad []int
-	all = harness.Valid
+	all = consistency.Valid
 	for i := range r.results {
 		switch r.results[i].answer {
 		case linear.Illegal:
 			bad = append(bad, i)
 		case linear.Undecided:
-			all = harness.Unknown
+			all = consistency.Unknown
 		}
 	}
 	var mutex sync.Mutex
@@ -161,48 +160,48 @@ func (r *run) haveAll(ctx context.Context, g harness.Guarantee) (all harness.Val
 		validity := r.has(ctx, w, key, g)
 		mutex.Lock()
 		defer mutex.Unlock()
-		if validity == harness.Invalid {
+		if validity == consistency.Invalid {
 			first = min(first, key)
-		} else if validity == harness.Unknown {
-			all = harness.Unknown
+		} else if validity == consistency.Unknown {
+			all = consistency.Unknown
 		}
 	})
 	if first < len(r.results) {
-		return harness.Invalid, first
+		return consistency.Invalid, first
 	}
 	return all, first
 }
 
 // has decides whether a key has a guarantee that none of its flaws breaks.
-func (r *run) has(ctx context.Context, w *worker, key int, g harness.Guarantee) harness.Validity {
+func (r *run) has(ctx context.Context, w *worker, key int, g consistency.Guarantee) consistency.Validity {
 	v := r.view(w, key, true)
 	audited := r.results[key].audited
 	switch g {
-	case harness.LinearizableWrites:
+	case consistency.LinearizableWrites:
 		v.lost = nil
 		return validity[r.decideAgain(ctx, &v, v.oldReads())]
-	case harness.Sequential:
+	case consistency.Sequential:
 		return validity[r.sequential(ctx, &v)]
-	case harness.Durable:
+	case consistency.Durable:
 		return r.durable(ctx, key, &v)
-	case harness.DefiniteErrors:
+	case consistency.DefiniteErrors:
 		if audited || !v.someFailed() {
-			return harness.Valid
+			return consistency.Valid
 		}
 		unsure := r.decideAgain(ctx, &v, v.oldReads())
 		v = r.view(w, key, false)
 		switch certain := r.decideAgain(ctx, &v, v.oldReads()); {
 		case certain == linear.Legal, r.rollbacksExplain(ctx, &v):
-			return harness.Valid
+			return consistency.Valid
 		case certain == linear.Illegal && unsure == linear.Legal:
-			return harness.Invalid
+			return consistency.Invalid
 		}
 	default: // what a process saw
 		if audited || r.sequential(ctx, &v) == linear.Legal {
-			return harness.Valid
+			return consistency.Valid
 		}
 	}
-	return harness.Unknown
+	return consistency.Unknown
 }
 
 // view reads a key, with its failed writes if all is set.
@@ -212,7 +211,7 @@ func (r *run) view(w *worker, key int, all bool) view {
 	return view{r.spec, w.fast, &w.object, w.model, pair, r.results[key].lost()}
 }
 
-var validity = map[linear.Answer]harness.Validity{linear.Legal: harness.Valid, linear.Illegal: harness.Invalid}
+var validity = map[linear.Answer]consistency.Validity{linear.Legal: consistency.Valid, linear.Illegal: consistency.Invalid}
 
 // oldReads returns the history in which everything that changed nothing was called at the very beginning, so that it
 // may have seen any old state. A read of nothing may have seen the beginning, so that it needs no delete: each of these
@@ -273,14 +272,14 @@ func (r *run) decideAgain(ctx context.Context, v *view, o *linear.Object) linear
 
 // proveWeaker adds a finding of operations on a key that break a weaker guarantee. It is false if there was too little
 // time.
-func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) bool {
+func (r *run) proveWeaker(ctx context.Context, key int, g consistency.Guarantee) bool {
 	var ops []Operation
 	for op := range r.keys.history(key, 0) {
 		ops = append(ops, *op)
 	}
 	s := r.shrinkerFor(g)
 	ops = r.relaxed(g, ops, r.results[key].lost())
-	if g == harness.Durable && r.spec.isQueue() {
+	if g == consistency.Durable && r.spec.isQueue() {
 		ops = r.spec.provenLoss(r.keys.possibleOperations(key))
 	}
 	if !s.illegal(ctx, ops) {
@@ -290,7 +289,7 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 	f := r.explain(ctx, key, ops, s)
 	c := Counterexample{Ops: ops}
 	switch g {
-	case harness.Durable:
+	case consistency.Durable:
 		switch {
 		case r.spec.isQueue() && f.name != LostWrite:
 			return false
@@ -299,7 +298,7 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 		case f.name == StaleRead:
 			f.name = LostWrite
 		}
-	case harness.DefiniteErrors:
+	case consistency.DefiniteErrors:
 		liars := r.liars(ctx, s, key, ops)
 		if liars == nil {
 			return false
@@ -308,11 +307,11 @@ func (r *run) proveWeaker(ctx context.Context, key int, g harness.Guarantee) boo
 		f = flaw{name: AbortedRead, wrong: []int{liars[0].Recorded.Index}, example: example{ops: c.Ops, at: liars[0].Recorded.Index}}
 		f.example.sentence = fmt.Sprintf("%s had failed, but the other operations are legal only if it took effect.", liars[0].Title())
 	}
-	same := func(a harness.Anomaly) bool { return a.Name == f.name && a.Guarantee == harness.Linearizable }
+	same := func(a consistency.Anomaly) bool { return a.Name == f.name && a.Guarantee == consistency.Linearizable }
 	at := slices.IndexFunc(r.found, same)
 	if at < 0 {
 		at = len(r.found)
-		r.found = append(r.found, harness.Anomaly{Name: f.name, AtLeast: true})
+		r.found = append(r.found, consistency.Anomaly{Name: f.name, AtLeast: true})
 	}
 	a := &r.found[at]
 	a.Wrong = append(a.Wrong, f.wrong...)
@@ -350,23 +349,23 @@ func (res *result) lost() (all []int) {
 }
 
 // relaxed returns the operations as a guarantee looks at them: if there is no order for them, it is broken.
-func (r *run) relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operation {
+func (r *run) relaxed(g consistency.Guarantee, ops []Operation, lost []int) []Operation {
 	var all []Operation
 	for i, op := range ops {
-		if op.Failed && g != harness.DefiniteErrors {
+		if op.Failed && g != consistency.DefiniteErrors {
 			op.mayHaveHappened()
 		}
 		if !op.matters() {
 			continue
 		}
-		old := g == harness.LinearizableWrites || g == harness.DefiniteErrors
+		old := g == consistency.LinearizableWrites || g == consistency.DefiniteErrors
 		if _, gone := slices.BinarySearch(lost, op.Recorded.Index); gone && old {
 			op.mayHaveHappened()
 		}
 		if op.observes() && old {
 			op.Call = i - len(ops) // it may have seen any old state
 		}
-		if op.observes() && g == harness.Durable && !r.keys.isFinal(op.Recorded) {
+		if op.observes() && g == consistency.Durable && !r.keys.isFinal(op.Recorded) {
 			continue
 		}
 		all = append(all, op)
@@ -376,27 +375,27 @@ func (r *run) relaxed(g harness.Guarantee, ops []Operation, lost []int) []Operat
 }
 
 // shrinkerFor returns a shrinker of operations that break a guarantee.
-func (r *run) shrinkerFor(g harness.Guarantee) *shrinker {
-	if g == harness.Sequential {
+func (r *run) shrinkerFor(g consistency.Guarantee) *shrinker {
+	if g == consistency.Sequential {
 		return r.spec.sessionShrinker(r.sequentialOps)
 	}
 	return newShrinker(r.spec)
 }
 
 // brokenBy returns the weakest guarantee that an example breaks, and others that do not follow from it.
-func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weakest harness.Guarantee, also []harness.Guarantee) {
+func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weakest consistency.Guarantee, also []consistency.Guarantee) {
 	if known := alwaysBroken[name]; known != nil {
 		ofProcess := name == MissedOwnWrite || name == NonMonotonicRead
-		if g := harness.Sequential; ofProcess && r.shrinkerFor(g).illegal(ctx, r.relaxed(g, ops, nil)) {
-			return known[0], []harness.Guarantee{g}
+		if g := consistency.Sequential; ofProcess && r.shrinkerFor(g).illegal(ctx, r.relaxed(g, ops, nil)) {
+			return known[0], []consistency.Guarantee{g}
 		}
 		return known[0], known[1:]
 	}
 	if !r.spec.audits() {
-		return harness.Linearizable, nil // what was left out of the example may matter for others: see findWeaker
+		return consistency.Linearizable, nil // what was left out of the example may matter for others: see findWeaker
 	}
-	for _, g := range []harness.Guarantee{harness.LinearizableWrites, harness.Durable, harness.Sequential} {
-		if g == harness.Durable && name != LostUpdate && slices.Contains(also, harness.LinearizableWrites) {
+	for _, g := range []consistency.Guarantee{consistency.LinearizableWrites, consistency.Durable, consistency.Sequential} {
+		if g == consistency.Durable && name != LostUpdate && slices.Contains(also, consistency.LinearizableWrites) {
 			continue // no state would do, not only that of the end; a lost update was acknowledged all the same
 		}
 		if !slices.ContainsFunc(also, g.Includes) && r.shrinkerFor(g).illegal(ctx, r.relaxed(g, ops, nil)) {
@@ -404,21 +403,21 @@ func (r *run) brokenBy(ctx context.Context, name string, ops []Operation) (weake
 		}
 	}
 	if len(also) == 0 {
-		return harness.Linearizable, nil
+		return consistency.Linearizable, nil
 	}
 	return also[0], also[1:]
 }
 
 // alwaysBroken has the guarantees that findings of a name always break, the weakest first.
-var alwaysBroken = map[string][]harness.Guarantee{
-	PhantomRead:      {harness.ReadYourWrites, harness.MonotonicReads, harness.LinearizableWrites, harness.Sequential},
-	AbortedRead:      {harness.DefiniteErrors},
-	LostWrite:        {harness.Durable},
-	LostDelete:       {harness.Durable},
-	VanishedWrite:    {harness.Linearizable},
-	StaleRead:        {harness.Linearizable},
-	MissedOwnWrite:   {harness.ReadYourWrites},
-	NonMonotonicRead: {harness.MonotonicReads},
-	SpuriousFailure:  {harness.Linearizable},
-	FalseEmpty:       {harness.Linearizable},
+var alwaysBroken = map[string][]consistency.Guarantee{
+	PhantomRead:      {consistency.ReadYourWrites, consistency.MonotonicReads, consistency.LinearizableWrites, consistency.Sequential},
+	AbortedRead:      {consistency.DefiniteErrors},
+	LostWrite:        {consistency.Durable},
+	LostDelete:       {consistency.Durable},
+	VanishedWrite:    {consistency.Linearizable},
+	StaleRead:        {consistency.Linearizable},
+	MissedOwnWrite:   {consistency.ReadYourWrites},
+	NonMonotonicRead: {consistency.MonotonicReads},
+	SpuriousFailure:  {consistency.Linearizable},
+	FalseEmpty:       {consistency.Linearizable},
 }

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/checkers/internal/words"
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
@@ -82,7 +81,7 @@ func (op *Operation) verb() string {
 	case name == "contains" && op.Output == false:
 		return "did not find " + in
 	case name == "read" && op.omitted() > 0:
-		return fmt.Sprintf("read %s and %s", out, harness.Counted(op.omitted(), "unrelated element"))
+		return fmt.Sprintf("read %s and %s", out, prose.Counted(op.omitted(), "unrelated element"))
 	case name == "read", name == "dequeue":
 		return past + " " + out
 	case name == "acquire" && op.Output == false:
@@ -153,7 +152,7 @@ func (op *Operation) When() string {
 	if !op.Recorded.Timed() {
 		return fmt.Sprintf("at event %d, %s", op.Recorded.Index, state)
 	}
-	return fmt.Sprintf("at %s, %s", harness.At(op.Recorded.Call), state)
+	return fmt.Sprintf("at %s, %s", prose.At(op.Recorded.Call), state)
 }
 
 // String says what the operation did and when: "process 4 on n3 read 9 between 4.096 s and 4.098 s".
@@ -166,7 +165,7 @@ func (op *Operation) String() string {
 		return fmt.Sprintf("%s (%s)", op.Did(), op.When())
 	}
 
-	from, to := harness.At(op.Recorded.Call), harness.At(op.Recorded.Return)
+	from, to := prose.At(op.Recorded.Call), prose.At(op.Recorded.Return)
 	if from == to {
 		return op.Did() + " at " + from
 	}
@@ -272,7 +271,7 @@ func listed(ops []Operation) string {
 		all = append(all, words.Upper(ops[i].String()))
 	}
 	if len(ops) > most {
-		all = append(all, "The counterexample has "+harness.Counted(len(ops)-most, "more operation"))
+		all = append(all, "The counterexample has "+prose.Counted(len(ops)-most, "more operation"))
 	}
 	return strings.Join(all, ". ")
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -23,17 +23,17 @@ func TestATransactionIsAtomic(t *testing.T) {
 		outcome    history.Type
 		inA, inB   bool
 		finalStart int64
-		want       harness.Validity
+		want       consistency.Validity
 		anomalies  string
 	}{
-		"committed":                {history.OK, true, true, 0, harness.Valid, ""},
-		"committed in part":        {history.OK, true, false, 0, harness.Invalid, harness.LostWrite},
-		"aborted":                  {history.Fail, false, false, 0, harness.Valid, ""},
-		"aborted in part":          {history.Fail, true, false, 0, harness.Invalid, AbortedRead},
-		"indeterminate, and whole": {history.Info, true, true, 0, harness.Valid, ""},
-		"indeterminate, and gone":  {history.Info, false, false, 0, harness.Valid, ""},
-		"indeterminate, and torn":  {history.Info, true, false, 0, harness.Invalid, harness.LostWrite},
-		"perhaps before the start": {history.Info, true, false, 2, harness.Unknown, ""},
+		"committed":                {history.OK, true, true, 0, consistency.Valid, ""},
+		"committed in part":        {history.OK, true, false, 0, consistency.Invalid, consistency.LostWrite},
+		"aborted":                  {history.Fail, false, false, 0, consistency.Valid, ""},
+		"aborted in part":          {history.Fail, true, false, 0, consistency.Invalid, AbortedRead},
+		"indeterminate, and whole": {history.Info, true, true, 0, consistency.Valid, ""},
+		"indeterminate, and gone":  {history.Info, false, false, 0, consistency.Valid, ""},
+		"indeterminate, and torn":  {history.Info, true, false, 0, consistency.Invalid, consistency.LostWrite},
+		"perhaps before the start": {history.Info, true, false, 2, consistency.Unknown, ""},
 	} {
 		var s script
 		var offsets any

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -127,7 +127,7 @@ func TestTheCheckerAgreesWithBruteForce(t *testing.T) {
 		h := tinyHistory(rand.New(rand.NewPCG(seed, 0)))
 		v := verdictOf(t, h)
 		legal := someLogExplains(h, nil)
-		if legal == (v.Validity == harness.Invalid) {
+		if legal == (v.Validity == consistency.Invalid) {
 			t.Fatalf("seed %d: legal is %t, but the verdict is %s: %s\n%+v", seed, legal, v.Validity, v.Reason, h.Pairs)
 		}
 		checkWitnesses(t, v)
@@ -142,7 +142,7 @@ func TestTheCheckerAgreesWithBruteForce(t *testing.T) {
 
 	// Only a history with a single anomaly shows that the rule for that anomaly is needed. A loss takes final reads.
 	for _, name := range []string{
-		"legal", OffsetConflict, harness.Duplicate, PhantomRecord, AbortedRead, OffsetWentBack, SkippedRecord, SubscriptionWentBack, RecordBeforeStart,
+		"legal", OffsetConflict, consistency.Duplicate, PhantomRecord, AbortedRead, OffsetWentBack, SkippedRecord, SubscriptionWentBack, RecordBeforeStart,
 	} {
 		if seen[name] < 3 {
 			t.Errorf("only %d histories were of the kind %q", seen[name], name)

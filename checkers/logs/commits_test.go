@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -25,19 +25,19 @@ func TestConsumerGroups(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		then      string
-		want      harness.Validity
+		want      consistency.Validity
 		anomalies string
 	}{
-		"each record once":               {first + commit(1, "ok") + rest, harness.Valid, ""},
-		"a repeat without a commit":      {first + join + first + commit(1, "ok") + rest, harness.Valid, ""},
-		"a repeat after a failed commit": {first + commit(1, "fail") + first + commit(1, "ok") + rest, harness.Valid, ""},
-		"a former member is fenced":      {first + commit(1, "ok") + join + first + commit(1, "fail") + rest, harness.Valid, ""},
-		"a commit of part of a poll":     {polled(`{"k" [[0 10] [1 11]]}`) + commit(1, "ok") + rest, harness.Valid, ""},
-		"the group is behind":            {first + commit(1, "ok") + second, harness.Unknown, ""},
+		"each record once":               {first + commit(1, "ok") + rest, consistency.Valid, ""},
+		"a repeat without a commit":      {first + join + first + commit(1, "ok") + rest, consistency.Valid, ""},
+		"a repeat after a failed commit": {first + commit(1, "fail") + first + commit(1, "ok") + rest, consistency.Valid, ""},
+		"a former member is fenced":      {first + commit(1, "ok") + join + first + commit(1, "fail") + rest, consistency.Valid, ""},
+		"a commit of part of a poll":     {polled(`{"k" [[0 10] [1 11]]}`) + commit(1, "ok") + rest, consistency.Valid, ""},
+		"the group is behind":            {first + commit(1, "ok") + second, consistency.Unknown, ""},
 
-		"an offset is forgotten":            {first + commit(1, "ok") + join + first + commit(1, "ok") + rest, harness.Invalid, CommittedTwice},
-		"an offset is too high":             {first + commit(1, "ok") + join + third, harness.Invalid, harness.LostWrite},
-		"a failed poll is no excuse for it": {first + commit(1, "ok") + failedPoll + third, harness.Invalid, harness.LostWrite},
+		"an offset is forgotten":            {first + commit(1, "ok") + join + first + commit(1, "ok") + rest, consistency.Invalid, CommittedTwice},
+		"an offset is too high":             {first + commit(1, "ok") + join + third, consistency.Invalid, consistency.LostWrite},
+		"a failed poll is no excuse for it": {first + commit(1, "ok") + failedPoll + third, consistency.Invalid, consistency.LostWrite},
 	} {
 		h, _, err := history.Read(strings.NewReader(sends+join+c.then), name, history.ReadOptions{Literal: true})
 		if err != nil {

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
-func anomalyNamed(t *testing.T, v harness.Verdict, name string) harness.Anomaly {
+func anomalyNamed(t *testing.T, v consistency.Verdict, name string) consistency.Anomaly {
 	t.Helper()
 	at := slices.Index(names(v), name)
 	if at < 0 {
@@ -27,8 +27,8 @@ func TestCountsAreOfDistinctRecords(t *testing.T) {
 		count   int
 		summary string
 	}{
-		{harness.Duplicate, 4, [][]int64{{4, 40}, {5, 10}, {6, 20}, {7, 20}}, 2, "2 records were delivered at a second offset"},
-		{harness.Duplicate, 4, [][]int64{{4, 40}, {5, 10}}, 1, "1 record was delivered at a second offset"},
+		{consistency.Duplicate, 4, [][]int64{{4, 40}, {5, 10}, {6, 20}, {7, 20}}, 2, "2 records were delivered at a second offset"},
+		{consistency.Duplicate, 4, [][]int64{{4, 40}, {5, 10}}, 1, "1 record was delivered at a second offset"},
 		{AbortedRead, 4, [][]int64{{4, 40}, {5, 7}, {6, 8}}, 2, "2 records were delivered although the write had failed"},
 		{PhantomRecord, 4, [][]int64{{4, 40}, {5, 99}, {6, 99}}, 2, "2 records were delivered that no client had written"},
 		{OffsetConflict, 3, [][]int64{{3, 7}, {4, 8}}, 2, "2 records were reported at the offset of another record"},
@@ -90,7 +90,7 @@ func TestEachLostRecordOfATransactionCounts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := anomalyNamed(t, verdictOf(t, h), harness.LostWrite); a.Summary != "2 of 4 acknowledged writes were lost" || a.Count != 2 {
+	if a := anomalyNamed(t, verdictOf(t, h), consistency.LostWrite); a.Summary != "2 of 4 acknowledged writes were lost" || a.Count != 2 {
 		t.Errorf("count %d, summary %q", a.Count, a.Summary)
 	}
 }

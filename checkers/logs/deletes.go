@@ -3,7 +3,7 @@ package logs
 import (
 	"fmt"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -68,7 +68,7 @@ func (f *findings) checkRefusedDeletes(l *log, lost map[int64]bool, d deliveries
 }
 
 func (f *findings) noteMissingValue(l *log, appended record, refused *history.Pair) {
-	f.doubt(harness.Durable, func() string {
+	f.doubt(consistency.Durable, func() string {
 		return fmt.Sprintf("a delete did not find the acknowledged value %d in %s, so the server may have lost it", appended.value, l)
 	})
 	f.note(valueMissing, l, record{op: refused}, func() example {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -36,7 +36,7 @@ func TestTheOutcomeOfADeleteIsARead(t *testing.T) {
 		"before another delete":         {func(s *script) { s.refuseDelete(10); s.call(0, Delete, int64(10), history.OK, int64(3)) }, missingValue},
 		"after a trim":                  {func(s *script) { s.fault(true); s.refuseDelete(10) }, ""},
 		"after a trim that kept it":     {func(s *script) { s.fault(true); s.refuseDelete(10); s.subscribe(1, 1, 1); s.poll(1, 1) }, missingValue},
-		"a lost write":                  {func(s *script) { s.refuseDelete(10); s.final = true; s.subscribe(1, 1, 1); s.poll(1, 2) }, harness.LostWrite},
+		"a lost write":                  {func(s *script) { s.refuseDelete(10); s.final = true; s.subscribe(1, 1, 1); s.poll(1, 2) }, consistency.LostWrite},
 
 		"of a value that nobody appended": {func(s *script) { s.call(0, Delete, int64(30), history.OK, int64(3)) }, phantomDelete},
 		"before its append":               {func(s *script) { s.call(0, Delete, int64(40), history.OK, int64(3)); s.appendAt(4) }, phantomDelete},

@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // deliveries has the values that reached a subscriber.
@@ -51,7 +52,7 @@ func (f *findings) checkStarts(l *log, order []record, d deliveries, h history.H
 			h.Retention == history.RetentionUnknown && position(undelivered, s.from) == position(undelivered, s.start)
 		newest := l.writes[omitted[len(omitted)-1].value]
 		if newest.Index > s.opened.End || !retention && !discardedByFault(newest, s.opened, h.Strikes) {
-			f.doubt(harness.Gapless, func() string { return unexplainedStart(l, s, len(omitted), h.Retention) })
+			f.doubt(consistency.Gapless, func() string { return unexplainedStart(l, s, len(omitted), h.Retention) })
 			if s.final {
 				f.unexplainedFinalStart = true
 			}
@@ -69,7 +70,7 @@ func discardedByFault(write, subscribe *history.Pair, strikes []history.Strike) 
 
 func unexplainedStart(l *log, s *subscription, omitted int, retention history.Retention) string {
 	text := fmt.Sprintf("a subscription to %s %s started at offset %d instead of %d, and no recorded compaction explains the %s in between",
-		l, where(s.opened), s.start, s.from, harness.Counted(omitted, "missing record"))
+		l, where(s.opened), s.start, s.from, prose.Counted(omitted, "missing record"))
 	if retention == history.KeepsRecords {
 		text += "; if the server discards old records by itself, run it with --retention"
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -21,7 +21,7 @@ type example struct {
 
 // proof returns the operations of an example, with the writes of its records, so that they are a history by themselves. In the witness,
 // each poll has only the records that matter.
-func (e example) proof(l *log, wrong *history.Pair) (proof harness.Proof, witness []history.Pair) {
+func (e example) proof(l *log, wrong *history.Pair) (proof consistency.Proof, witness []history.Pair) {
 	ops := map[int]*history.Pair{}
 	reports := map[int][]record{}
 	for _, r := range e.withAcknowledgements(l) {
@@ -39,7 +39,7 @@ func (e example) proof(l *log, wrong *history.Pair) (proof harness.Proof, witnes
 		ops[p.Index] = p
 	}
 
-	proof = harness.Proof{Wrong: wrong.Index, Ops: slices.Sorted(maps.Keys(ops)), Key: l.key, Explanation: e.text}
+	proof = consistency.Proof{Wrong: wrong.Index, Ops: slices.Sorted(maps.Keys(ops)), Key: l.key, Explanation: e.text}
 	proof.Focus.Did = map[int]string{}
 	for _, index := range proof.Ops {
 		p := *ops[index]

@@ -6,8 +6,9 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // kind is a kind of anomaly. The most serious one comes first.
@@ -45,40 +46,40 @@ const recordNoun = "record"
 
 var kinds = [...]struct {
 	name      string
-	guarantee harness.Guarantee
+	guarantee consistency.Guarantee
 	means     string
 	// The summary is the count with the noun, and then the predicate.
 	noun, predicate string
 	unit            unit
 }{
-	lostWrite: {harness.LostWrite, harness.Durable, "an acknowledged record is missing from the final log", "", "", values},
-	conflict: {OffsetConflict, harness.OneOrder, "two different records were reported at the same offset of a log",
+	lostWrite: {consistency.LostWrite, consistency.Durable, "an acknowledged record is missing from the final log", "", "", values},
+	conflict: {OffsetConflict, consistency.OneOrder, "two different records were reported at the same offset of a log",
 		recordNoun, "reported at the offset of another record", placements},
-	duplicate: {harness.Duplicate, harness.OneOrder, "one write appears at two offsets of a log",
+	duplicate: {consistency.Duplicate, consistency.OneOrder, "one write appears at two offsets of a log",
 		recordNoun, "delivered at a second offset", values},
-	phantom: {PhantomRecord, harness.OneOrder, "a subscription delivered a record that no client had written",
+	phantom: {PhantomRecord, consistency.OneOrder, "a subscription delivered a record that no client had written",
 		recordNoun, "delivered that no client had written", placements},
-	aborted: {AbortedRead, harness.DefiniteErrors, "a subscription delivered the record of a failed write (G1a)",
+	aborted: {AbortedRead, consistency.DefiniteErrors, "a subscription delivered the record of a failed write (G1a)",
 		recordNoun, "delivered although the write had failed", values},
-	precommitted: {precommittedRead, harness.OrderedLog, "a poll returned a record of a transaction that had not committed yet",
+	precommitted: {precommittedRead, consistency.OrderedLog, "a poll returned a record of a transaction that had not committed yet",
 		recordNoun, "polled before the transaction had committed", values},
-	valueMissing: {missingValue, harness.OrderedLog, "a delete did not find an acknowledged value that no client had deleted",
+	valueMissing: {missingValue, consistency.OrderedLog, "a delete did not find an acknowledged value that no client had deleted",
 		"delete", "did not find an acknowledged value", operations},
-	deleteOfPhantom: {phantomDelete, harness.OrderedLog, "a delete succeeded for a value that had not been appended",
+	deleteOfPhantom: {phantomDelete, consistency.OrderedLog, "a delete succeeded for a value that had not been appended",
 		"delete", "removed a value that had not been appended", values},
-	deleteOfAborted: {abortedDelete, harness.DefiniteErrors, "a delete succeeded for a value whose append had failed",
+	deleteOfAborted: {abortedDelete, consistency.DefiniteErrors, "a delete succeeded for a value whose append had failed",
 		"delete", "removed the value of a failed write", values},
-	offsetWentBack: {OffsetWentBack, harness.OneOrder, "a write got a lower offset than a record that existed before the write began",
+	offsetWentBack: {OffsetWentBack, consistency.OneOrder, "a write got a lower offset than a record that existed before the write began",
 		"write", "got a lower offset than an earlier write", values},
-	skip: {SkippedRecord, harness.Gapless, "a subscription went past a record of the log without delivering it",
+	skip: {SkippedRecord, consistency.Gapless, "a subscription went past a record of the log without delivering it",
 		recordNoun, "skipped by a subscription", placements},
-	subscriptionWentBack: {SubscriptionWentBack, harness.InOrder, "a subscription repeated an offset, or returned to an earlier one",
+	subscriptionWentBack: {SubscriptionWentBack, consistency.InOrder, "a subscription repeated an offset, or returned to an earlier one",
 		"poll", "repeated an offset or went back to an earlier one", operations},
-	beforeStart: {RecordBeforeStart, harness.InOrder, "a subscription delivered a record from before the offset at which it started",
+	beforeStart: {RecordBeforeStart, consistency.InOrder, "a subscription delivered a record from before the offset at which it started",
 		recordNoun, "delivered from before the start of a subscription", placements},
-	behindProgress: {prematureProgress, harness.InOrder, "a subscription reported that it had reached an offset, and then delivered a record up to it",
+	behindProgress: {prematureProgress, consistency.InOrder, "a subscription reported that it had reached an offset, and then delivered a record up to it",
 		recordNoun, "delivered after a progress notification that included the offset", placements},
-	committedTwice: {CommittedTwice, harness.InOrder, "a consumer group delivered a record that it had committed, and committed it again",
+	committedTwice: {CommittedTwice, consistency.InOrder, "a consumer group delivered a record that it had committed, and committed it again",
 		recordNoun, "delivered and committed a second time", placements},
 }
 
@@ -107,10 +108,10 @@ type recordID struct {
 // findings collects what was wrong in all logs, and what could not be verified.
 type findings struct {
 	occurrences [len(kinds)][]occurrence
-	records     [len(kinds)]map[recordID]bool // the distinct wrong records
-	noted       int                           // wrong records; one operation may have them in several logs
-	lossLeftGap bool                          // a subscription skipped a lost record
-	doubts      map[harness.Guarantee]string  // the first reason for not calling a guarantee verified
+	records     [len(kinds)]map[recordID]bool    // the distinct wrong records
+	noted       int                              // wrong records; one operation may have them in several logs
+	lossLeftGap bool                             // a subscription skipped a lost record
+	doubts      map[consistency.Guarantee]string // the first reason for not calling a guarantee verified
 
 	acknowledged, delivered, discarded int
 
@@ -149,9 +150,9 @@ func (f *findings) noteUnseen(l *log) {
 	f.unseenIn = cmp.Or(f.unseenIn, l)
 }
 
-func (f *findings) doubt(g harness.Guarantee, why func() string) {
+func (f *findings) doubt(g consistency.Guarantee, why func() string) {
 	if f.doubts == nil {
-		f.doubts = map[harness.Guarantee]string{}
+		f.doubts = map[consistency.Guarantee]string{}
 	}
 	if f.doubts[g] == "" {
 		f.doubts[g] = why()
@@ -159,7 +160,7 @@ func (f *findings) doubt(g harness.Guarantee, why func() string) {
 }
 
 // anomaly sums up the occurrences of one kind, with the earliest as the example.
-func (f *findings) anomaly(k kind) harness.Anomaly {
+func (f *findings) anomaly(k kind) consistency.Anomaly {
 	all := slices.SortedStableFunc(slices.Values(f.occurrences[k]), func(a, b occurrence) int { return a.wrong.Index - b.wrong.Index })
 	all = slices.CompactFunc(all, func(a, b occurrence) bool { return a.wrong == b.wrong })
 
@@ -168,11 +169,11 @@ func (f *findings) anomaly(k kind) harness.Anomaly {
 		count = len(all)
 	}
 
-	a := harness.Anomaly{Name: kinds[k].name, Guarantee: kinds[k].guarantee, Count: count, Summary: f.summary(k, count)}
+	a := consistency.Anomaly{Name: kinds[k].name, Guarantee: kinds[k].guarantee, Count: count, Summary: f.summary(k, count)}
 	if k == lostWrite {
 		a.Of = f.acknowledged
 		if f.lossLeftGap {
-			a.Also = []harness.Guarantee{harness.Gapless}
+			a.Also = []consistency.Guarantee{consistency.Gapless}
 		}
 	}
 	for _, o := range all {
@@ -199,14 +200,14 @@ func worthProving(all []occurrence) []occurrence {
 	var firsts, others []occurrence
 	nodes := map[string]bool{}
 	for _, o := range all {
-		if nodes[o.wrong.Node] || len(firsts) == harness.MaxProofs {
+		if nodes[o.wrong.Node] || len(firsts) == consistency.MaxProofs {
 			others = append(others, o)
 			continue
 		}
 		nodes[o.wrong.Node] = true
 		firsts = append(firsts, o)
 	}
-	return append(firsts, harness.Spread(others, harness.MaxProofs-len(firsts))...)
+	return append(firsts, consistency.Spread(others, consistency.MaxProofs-len(firsts))...)
 }
 
 func (f *findings) summary(k kind, count int) string {
@@ -215,9 +216,9 @@ func (f *findings) summary(k kind, count int) string {
 		verb = "was"
 	}
 
-	switch subject := harness.Counted(count, kinds[k].noun); {
+	switch subject := prose.Counted(count, kinds[k].noun); {
 	case k == lostWrite:
-		return fmt.Sprintf("%s of %s %s lost", harness.Number(count), harness.Counted(f.acknowledged, "acknowledged write"), verb)
+		return fmt.Sprintf("%s of %s %s lost", prose.Number(count), prose.Counted(f.acknowledged, "acknowledged write"), verb)
 	case kinds[k].noun == recordNoun:
 		return subject + " " + verb + " " + kinds[k].predicate
 	default:

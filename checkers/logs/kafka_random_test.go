@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -172,7 +172,7 @@ func TestACorrectKafkaIsNeverAccused(t *testing.T) {
 	for seed := range uint64(200) {
 		finalRead := seed%2 == 0
 		v := verdictOf(t, simulateKafka(seed, finalRead))
-		if v.Validity == harness.Invalid || finalRead && v.Validity != harness.Valid {
+		if v.Validity == consistency.Invalid || finalRead && v.Validity != consistency.Valid {
 			t.Fatalf("seed %d: %s: %s %+v", seed, v.Validity, v.Reason, v.Anomalies)
 		}
 	}
@@ -290,7 +290,7 @@ func TestKafkaTransactionsAgreeWithBruteForce(t *testing.T) {
 		h, txns := tinyKafkaHistory(rand.New(rand.NewPCG(seed, 2)))
 		v := verdictOf(t, h)
 		legal := someCommitOrderExplains(txns, nil)
-		if legal == (v.Validity == harness.Invalid) {
+		if legal == (v.Validity == consistency.Invalid) {
 			t.Fatalf("seed %d: legal is %t, but the verdict is %s: %s\n%+v", seed, legal, v.Validity, v.Reason, txns)
 		}
 
@@ -302,7 +302,7 @@ func TestKafkaTransactionsAgreeWithBruteForce(t *testing.T) {
 		}
 	}
 
-	for _, name := range []string{"legal", harness.LostWrite, SkippedRecord, AbortedRead, OffsetWentBack, precommittedRead} {
+	for _, name := range []string{"legal", consistency.LostWrite, SkippedRecord, AbortedRead, OffsetWentBack, precommittedRead} {
 		if seen[name] < 3 {
 			t.Errorf("only %d histories were of the kind %q", seen[name], name)
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -34,41 +34,41 @@ func TestKafka(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		then      string
-		want      harness.Validity
+		want      consistency.Validity
 		anomalies string
 		unchecked string
 	}{
-		"several keys":            {assign + polled("{}") + all, harness.Valid, "", "committed offsets"},
-		"an assign rewinds":       {assign + all + assign + first, harness.Valid, "", ""},
-		"an assign skips":         {assign + all + assign + first + assign + last, harness.Valid, "", ""},
-		"a crash rewinds":         {assign + all + edn("crash", "nil", "info", "nil") + first, harness.Valid, "", ""},
-		"a failed poll rewinds":   {assign + all + edn("poll", "[[:poll]]", "fail", "[[:poll]]") + first, harness.Valid, "", ""},
-		"a debug operation":       {assign + all + edn("debug-topic-partitions", "[5]", "ok", "{5 {:leader 1}}"), harness.Valid, "", ""},
-		"a rebalance":             {subscribe + all + first + last, harness.Valid, "", "rebalance"},
-		"a gap within a poll":     {subscribe + all + polled("{5 [[0 0] [4 2]]}"), harness.Invalid, SkippedRecord, ""},
-		"a gap between polls":     {subscribe + all + assign + first + last, harness.Invalid, SkippedRecord, ""},
-		"a repeat between polls":  {assign + all + first, harness.Invalid, SubscriptionWentBack, ""},
-		"unread records":          {assign + first, harness.Unknown, "", ""},
-		"a send without offset":   {assign + all + edn("send", "[[:send 6 1]]", "ok", "[[:send 6 [nil 1]]]"), harness.Unknown, "", ""},
-		"an indeterminate send":   {assign + all + edn("send", "[[:send 6 1]]", "info", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), harness.Valid, "", ""},
-		"a failed send":           {assign + all + edn("send", "[[:send 6 1]]", "fail", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), harness.Invalid, AbortedRead, ""},
-		"a transaction":           {assign + all + txn + polled("{6 [[1 1]]}"), harness.Valid, "", ""},
-		"a transaction's records": {assign + all + txn + polled("{6 [[1 1] [2 1]]}"), harness.Invalid, harness.Duplicate, ""},
+		"several keys":            {assign + polled("{}") + all, consistency.Valid, "", "committed offsets"},
+		"an assign rewinds":       {assign + all + assign + first, consistency.Valid, "", ""},
+		"an assign skips":         {assign + all + assign + first + assign + last, consistency.Valid, "", ""},
+		"a crash rewinds":         {assign + all + edn("crash", "nil", "info", "nil") + first, consistency.Valid, "", ""},
+		"a failed poll rewinds":   {assign + all + edn("poll", "[[:poll]]", "fail", "[[:poll]]") + first, consistency.Valid, "", ""},
+		"a debug operation":       {assign + all + edn("debug-topic-partitions", "[5]", "ok", "{5 {:leader 1}}"), consistency.Valid, "", ""},
+		"a rebalance":             {subscribe + all + first + last, consistency.Valid, "", "rebalance"},
+		"a gap within a poll":     {subscribe + all + polled("{5 [[0 0] [4 2]]}"), consistency.Invalid, SkippedRecord, ""},
+		"a gap between polls":     {subscribe + all + assign + first + last, consistency.Invalid, SkippedRecord, ""},
+		"a repeat between polls":  {assign + all + first, consistency.Invalid, SubscriptionWentBack, ""},
+		"unread records":          {assign + first, consistency.Unknown, "", ""},
+		"a send without offset":   {assign + all + edn("send", "[[:send 6 1]]", "ok", "[[:send 6 [nil 1]]]"), consistency.Unknown, "", ""},
+		"an indeterminate send":   {assign + all + edn("send", "[[:send 6 1]]", "info", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), consistency.Valid, "", ""},
+		"a failed send":           {assign + all + edn("send", "[[:send 6 1]]", "fail", "[[:send 6 1]]") + polled("{6 [[3 1]]}"), consistency.Invalid, AbortedRead, ""},
+		"a transaction":           {assign + all + txn + polled("{6 [[1 1]]}"), consistency.Valid, "", ""},
+		"a transaction's records": {assign + all + txn + polled("{6 [[1 1] [2 1]]}"), consistency.Invalid, consistency.Duplicate, ""},
 
-		"no poll returns a record":                       {assign + first + assign + last, harness.Invalid, harness.LostWrite, ""},
-		"a poll without a response may have returned it": {assign + first + timeout + last, harness.Unknown, "", ""},
-		"a failed poll returned it":                      {assign + first + edn("poll", "[[:poll]]", "fail", "[[:poll {5 [[2 -1]], 6 [[0 0]]}]]") + last, harness.Valid, "", ""},
-		"a seek shows the loss":                          {assign + first + timeout + seek + polled("{5 [[0 0] [4 2]]}"), harness.Invalid, harness.LostWrite, ""},
-		"a loss after the delivery":                      {assign + all + seek + last, harness.Invalid, harness.LostWrite, ""},
-		"a seek that stops early":                        {assign + all + seek + first, harness.Valid, "", ""},
-		"another seek finds the records":                 {seek + last + seek + all, harness.Invalid, SkippedRecord, ""},
+		"no poll returns a record":                       {assign + first + assign + last, consistency.Invalid, consistency.LostWrite, ""},
+		"a poll without a response may have returned it": {assign + first + timeout + last, consistency.Unknown, "", ""},
+		"a failed poll returned it":                      {assign + first + edn("poll", "[[:poll]]", "fail", "[[:poll {5 [[2 -1]], 6 [[0 0]]}]]") + last, consistency.Valid, "", ""},
+		"a seek shows the loss":                          {assign + first + timeout + seek + polled("{5 [[0 0] [4 2]]}"), consistency.Invalid, consistency.LostWrite, ""},
+		"a loss after the delivery":                      {assign + all + seek + last, consistency.Invalid, consistency.LostWrite, ""},
+		"a seek that stops early":                        {assign + all + seek + first, consistency.Valid, "", ""},
+		"another seek finds the records":                 {seek + last + seek + all, consistency.Invalid, SkippedRecord, ""},
 
-		"an unseen transaction":     {assign + all + indeterminate, harness.Valid, "", "interleave"},
-		"a whole transaction":       {assign + all + indeterminate + polled("{5 [[5 7]], 6 [[1 8]]}"), harness.Valid, "", ""},
-		"half a transaction so far": {assign + all + indeterminate + polled("{5 [[5 7]]}"), harness.Unknown, "", ""},
-		"a torn transaction":        {assign + all + indeterminate + sent(6, 2, 9) + polled("{5 [[5 7]], 6 [[2 9]]}"), harness.Invalid, harness.LostWrite, ""},
-		"sends out of order":        {edn("txn", "[[:send 6 7] [:send 6 8]]", "ok", "[[:send 6 [2 7]] [:send 6 [1 8]]]"), harness.Invalid, OffsetWentBack, ""},
-		"a poll of its own send":    {assign + all + edn("txn", "[[:send 6 1] [:poll]]", "ok", "[[:send 6 [1 1]] [:poll {6 [[1 1]]}]]"), harness.Invalid, precommittedRead, ""},
+		"an unseen transaction":     {assign + all + indeterminate, consistency.Valid, "", "interleave"},
+		"a whole transaction":       {assign + all + indeterminate + polled("{5 [[5 7]], 6 [[1 8]]}"), consistency.Valid, "", ""},
+		"half a transaction so far": {assign + all + indeterminate + polled("{5 [[5 7]]}"), consistency.Unknown, "", ""},
+		"a torn transaction":        {assign + all + indeterminate + sent(6, 2, 9) + polled("{5 [[5 7]], 6 [[2 9]]}"), consistency.Invalid, consistency.LostWrite, ""},
+		"sends out of order":        {edn("txn", "[[:send 6 7] [:send 6 8]]", "ok", "[[:send 6 [2 7]] [:send 6 [1 8]]]"), consistency.Invalid, OffsetWentBack, ""},
+		"a poll of its own send":    {assign + all + edn("txn", "[[:send 6 1] [:poll]]", "ok", "[[:send 6 [1 1]] [:poll {6 [[1 1]]}]]"), consistency.Invalid, precommittedRead, ""},
 	} {
 		h, _, err := history.Read(strings.NewReader(sends+c.then), name, history.ReadOptions{Literal: true})
 		if err != nil {
@@ -128,7 +128,7 @@ func TestNothingIsPlantedInTheSecondLogOfAWrongPoll(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := verdictOf(t, h); v.Validity != harness.Invalid || len(v.Plant(0)) > 0 {
+	if v := verdictOf(t, h); v.Validity != consistency.Invalid || len(v.Plant(0)) > 0 {
 		t.Errorf("%s, and %d violations can be planted", v.Validity, len(v.Plant(0)))
 	}
 }

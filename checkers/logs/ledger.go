@@ -1,13 +1,13 @@
 package logs
 
 import (
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
 // ledgerOf records how the checker uses each response. It relies on read, which refuses a result that it cannot interpret.
-func ledgerOf(h history.History) *harness.Ledger {
-	ledger := harness.NewLedger(h)
+func ledgerOf(h history.History) *consistency.Ledger {
+	ledger := consistency.NewLedger(h)
 	for i := range h.Pairs {
 		switch p := &h.Pairs[i]; {
 		case p.F == kafkaDebug:

@@ -42,8 +42,8 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/checkers/internal/once"
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/checkers/internal/weaker"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 )
@@ -94,7 +94,7 @@ func Model() checkers.Model {
 		// Without txn, so that the error about a malformed history of transactions comes from their own models.
 		Functions: []string{Append, Delete, Subscribe, Poll, AppendAll, Send, Commit, kafkaAssign, kafkaSeek, kafkaCrash, kafkaDebug},
 		Accepts:   accepts,
-		Checker:   func(harness.Budget) harness.Checker { return Checker() },
+		Checker:   func(consistency.Budget) consistency.Checker { return Checker() },
 		Unchecked: unchecked,
 	}
 }
@@ -135,11 +135,11 @@ func (l *log) hasLateStart() bool {
 }
 
 // Checker returns the checker of [harness.OrderedLog].
-func Checker() harness.Checker {
-	return checker{harness.CheckerFunc(modelName, harness.OrderedLog, check)}
+func Checker() consistency.Checker {
+	return checker{consistency.CheckerFunc(modelName, consistency.OrderedLog, check)}
 }
 
-type checker struct{ harness.Checker }
+type checker struct{ consistency.Checker }
 
 // Accesses declares what the operations do: see [harness.AccessesOf].
 func (checker) Accesses() history.Accesses {
@@ -149,10 +149,10 @@ func (checker) Accesses() history.Accesses {
 	}
 }
 
-func check(ctx context.Context, h history.History) (harness.Verdict, error) {
+func check(ctx context.Context, h history.History) (consistency.Verdict, error) {
 	r, err := read(h)
 	if err != nil {
-		return harness.Verdict{}, err
+		return consistency.Verdict{}, err
 	}
 
 	var found findings
@@ -167,11 +167,11 @@ func check(ctx context.Context, h history.History) (harness.Verdict, error) {
 	}
 
 	v := found.verdict(ctx.Err() != nil)
-	once.Decide(ctx, &v)
+	weaker.DecideOnce(ctx, &v)
 	v.Ops = len(h.Pairs)
 	v.Keys = len(r.logs)
 	v.Ledger = ledgerOf(h)
-	v.Plant = func(op int) []harness.Violation { return intact.violations(&h.Pairs[op], r.touched) }
+	v.Plant = func(op int) []consistency.Violation { return intact.violations(&h.Pairs[op], r.touched) }
 	if found.discarded > 0 {
 		v.WhyUndetected = whyUndetectedAfterDiscards()
 	}
@@ -204,8 +204,8 @@ func (f *findings) check(ctx context.Context, l *log, h history.History) []recor
 	return order
 }
 
-func phrases() map[string]harness.Phrase {
-	return map[string]harness.Phrase{
+func phrases() map[string]consistency.Phrase {
+	return map[string]consistency.Phrase{
 		Append:    {Text: "acknowledged appending {input} to {key} at offset {output}"},
 		AppendAll: {Text: "acknowledged appending {input} at the offsets {output}"},
 		Delete:    {Text: "acknowledged deleting {input} from {key} at offset {output}"},

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -55,7 +55,7 @@ func (s *script) fault(discards bool) {
 	s.Lines += 2
 }
 
-func verdictOf(t testing.TB, h history.History) harness.Verdict {
+func verdictOf(t testing.TB, h history.History) consistency.Verdict {
 	t.Helper()
 	v, err := Checker().Check(context.Background(), h)
 	if err != nil {
@@ -64,7 +64,7 @@ func verdictOf(t testing.TB, h history.History) harness.Verdict {
 	return v
 }
 
-func names(v harness.Verdict) []string {
+func names(v consistency.Verdict) []string {
 	var all []string
 	for _, a := range v.Anomalies {
 		all = append(all, a.Name)
@@ -73,7 +73,7 @@ func names(v harness.Verdict) []string {
 }
 
 // checkWitnesses requires that each witness shows its anomaly by itself, and that it has at most eight operations.
-func checkWitnesses(t *testing.T, v harness.Verdict) {
+func checkWitnesses(t *testing.T, v consistency.Verdict) {
 	t.Helper()
 	for _, a := range v.Anomalies {
 		again := verdictOf(t, history.History{Pairs: a.Witness})
@@ -118,7 +118,7 @@ func TestStoredHistoriesKeepTheirVerdicts(t *testing.T) {
 }
 
 // weakerOf lists the guarantees with a validity.
-func weakerOf(v harness.Verdict, want harness.Validity) string {
+func weakerOf(v consistency.Verdict, want consistency.Validity) string {
 	var all []string
 	for _, g := range parts {
 		if v.Weaker[g] == want {
@@ -170,10 +170,10 @@ func TestGuaranteesAreDecidedSeparately(t *testing.T) {
 		c.then(&s)
 
 		v := verdictOf(t, s.History)
-		if broken, unknown := weakerOf(v, harness.Invalid), weakerOf(v, harness.Unknown); broken != c.broken || unknown != c.unknown {
+		if broken, unknown := weakerOf(v, consistency.Invalid), weakerOf(v, consistency.Unknown); broken != c.broken || unknown != c.unknown {
 			t.Errorf("%s: broken %q and unknown %q, want %q and %q (%s)", name, broken, unknown, c.broken, c.unknown, v.Reason)
 		}
-		if valid := c.broken+c.unknown == ""; valid != (v.Validity == harness.Valid) {
+		if valid := c.broken+c.unknown == ""; valid != (v.Validity == consistency.Valid) {
 			t.Errorf("%s: %s: %s", name, v.Validity, v.Reason)
 		}
 		checkWitnesses(t, v)
@@ -187,15 +187,15 @@ func TestALateStartNeedsAnExplanation(t *testing.T) {
 		fault     int
 		discards  bool
 		unread    bool
-		want      harness.Validity
+		want      consistency.Validity
 	}{
-		"a compaction":                    {history.KeepsRecords, late, true, true, harness.Valid},
-		"retention":                       {history.DiscardsRecords, 0, false, true, harness.Valid},
-		"a file whose records were read":  {history.RetentionUnknown, 0, false, false, harness.Valid},
-		"a file whose records nobody saw": {history.RetentionUnknown, 0, false, true, harness.Unknown},
-		"nothing":                         {history.KeepsRecords, 0, false, false, harness.Unknown},
-		"another fault":                   {history.KeepsRecords, late, false, false, harness.Unknown},
-		"a compaction before the writes":  {history.KeepsRecords, early, true, false, harness.Unknown},
+		"a compaction":                    {history.KeepsRecords, late, true, true, consistency.Valid},
+		"retention":                       {history.DiscardsRecords, 0, false, true, consistency.Valid},
+		"a file whose records were read":  {history.RetentionUnknown, 0, false, false, consistency.Valid},
+		"a file whose records nobody saw": {history.RetentionUnknown, 0, false, true, consistency.Unknown},
+		"nothing":                         {history.KeepsRecords, 0, false, false, consistency.Unknown},
+		"another fault":                   {history.KeepsRecords, late, false, false, consistency.Unknown},
+		"a compaction before the writes":  {history.KeepsRecords, early, true, false, consistency.Unknown},
 	} {
 		s := script{History: history.History{Retention: c.retention}}
 		if c.fault == early {
@@ -214,13 +214,13 @@ func TestALateStartNeedsAnExplanation(t *testing.T) {
 		s.poll(2, 3)
 
 		v := verdictOf(t, s.History)
-		if v.Validity != c.want || v.Weaker[harness.Durable] != c.want {
-			t.Errorf("%s: %s, and durable is %s; want %s: %s", name, v.Validity, v.Weaker[harness.Durable], c.want, v.Reason)
+		if v.Validity != c.want || v.Weaker[consistency.Durable] != c.want {
+			t.Errorf("%s: %s, and durable is %s; want %s: %s", name, v.Validity, v.Weaker[consistency.Durable], c.want, v.Reason)
 		}
 		if notes := Model().Unchecked(s.History); len(notes) != 1 || !strings.Contains(notes[0], "a subscription that started late") {
 			t.Errorf("%s: a file with this history would get the notes %q", name, notes)
 		}
-		if c.want == harness.Unknown && !strings.Contains(v.Reason, "started at offset 3 instead of 1") {
+		if c.want == consistency.Unknown && !strings.Contains(v.Reason, "started at offset 3 instead of 1") {
 			t.Errorf("%s: the reason is %q", name, v.Reason)
 		}
 	}
@@ -235,13 +235,13 @@ func TestAStartThatOmitsNoRecordNeedsNoExplanation(t *testing.T) {
 	s.final = true
 	s.subscribe(2, 1, 500)
 	s.poll(2, 500, 600)
-	if v := verdictOf(t, s.History); v.Validity != harness.Valid {
+	if v := verdictOf(t, s.History); v.Validity != consistency.Valid {
 		t.Fatal(v.Validity, v.Reason)
 	}
 }
 
 func TestOneWrongResponseDoesNotIncriminateOthers(t *testing.T) {
-	for name, wrong := range map[string][]int64{PhantomRecord: {15, 7}, harness.Duplicate: {15, 100}} {
+	for name, wrong := range map[string][]int64{PhantomRecord: {15, 7}, consistency.Duplicate: {15, 100}} {
 		var s script
 		s.appendAt(10, 20)
 		s.subscribe(1, 1, 1)
@@ -267,8 +267,8 @@ func TestEveryWrongNodeHasAProof(t *testing.T) {
 	}
 
 	a := verdictOf(t, s.History).Anomalies[0]
-	onN2 := func(p harness.Proof) bool { return s.Find(p.Wrong).Node == "n2" }
-	if len(a.Wrong) != 1000 || len(a.Proofs) > harness.MaxProofs || !slices.ContainsFunc(a.Proofs, onN2) {
+	onN2 := func(p consistency.Proof) bool { return s.Find(p.Wrong).Node == "n2" }
+	if len(a.Wrong) != 1000 || len(a.Proofs) > consistency.MaxProofs || !slices.ContainsFunc(a.Proofs, onN2) {
 		t.Fatalf("%d wrong operations and %d proofs; one on n2: %t", len(a.Wrong), len(a.Proofs), slices.ContainsFunc(a.Proofs, onN2))
 	}
 }
@@ -314,7 +314,7 @@ func TestMalformedHistoriesAreNotJudged(t *testing.T) {
 func TestAnInterruptedCheckIsUnknown(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if v, err := Checker().Check(ctx, simulate(1, 200).History()); err != nil || v.Validity != harness.Unknown {
+	if v, err := Checker().Check(ctx, simulate(1, 200).History()); err != nil || v.Validity != consistency.Unknown {
 		t.Fatal(v.Validity, err)
 	}
 }
@@ -322,14 +322,14 @@ func TestAnInterruptedCheckIsUnknown(t *testing.T) {
 func TestPower(t *testing.T) {
 	powerOf := func(h history.History) map[string]float64 {
 		v := verdictOf(t, h)
-		if v.Validity != harness.Valid {
+		if v.Validity != consistency.Valid {
 			t.Fatal(v.Reason)
 		}
 		return v.Power(context.Background(), h).Noticed
 	}
 
 	full := powerOf(simulate(1, 2000).History())
-	for _, kind := range []string{harness.LostWrite, harness.Duplicate, SkippedRecord} {
+	for _, kind := range []string{consistency.LostWrite, consistency.Duplicate, SkippedRecord} {
 		if full[kind] < 0.9 {
 			t.Errorf("the power for a %s is %v in a log that was read", kind, full[kind])
 		}
@@ -345,7 +345,7 @@ func TestPower(t *testing.T) {
 	s.appendAt(51)
 	s.subscribe(1, 1, 46)
 	s.poll(1, 46, 47, 48, 49, 50, 51)
-	if got := powerOf(s.History)[harness.LostWrite]; got != 0.1 {
+	if got := powerOf(s.History)[consistency.LostWrite]; got != 0.1 {
 		t.Errorf("the power for a lost write is %v, want 0.1", got)
 	}
 }
@@ -363,7 +363,7 @@ func TestALogThatTheFinalReadsNeverReachedIsUnknown(t *testing.T) {
 	s.subscribe(2, 1, 1)
 	s.poll(2, 1)
 
-	if v := verdictOf(t, s.History); weakerOf(v, harness.Unknown) != "durable" || !strings.Contains(v.Reason, "log unread") {
+	if v := verdictOf(t, s.History); weakerOf(v, consistency.Unknown) != "durable" || !strings.Contains(v.Reason, "log unread") {
 		t.Errorf("%s: %s", v.Validity, v.Reason)
 	}
 }

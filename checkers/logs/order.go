@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -153,7 +153,7 @@ func (m *merger) noteConflict(r, rival record) {
 	l := m.log
 	if r.via == nil && rival.via == nil {
 		// Replicas that have diverged may each still deliver one of the two.
-		m.doubt(harness.Durable, func() string {
+		m.doubt(consistency.Durable, func() string {
 			return fmt.Sprintf("two writes were acknowledged at offset %d of %s, so one of them is lost unless replicas keep disagreeing", r.offset, l)
 		})
 	}

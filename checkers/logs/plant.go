@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -17,7 +17,7 @@ type intactLog struct {
 }
 
 // violations returns the ways in which an operation could have gone wrong.
-func (all planter) violations(p *history.Pair, touched map[int]keyedRecord) []harness.Violation {
+func (all planter) violations(p *history.Pair, touched map[int]keyedRecord) []consistency.Violation {
 	r, reportedAny := touched[p.Index]
 	l, isIntact := all[r.key]
 	switch {
@@ -26,13 +26,13 @@ func (all planter) violations(p *history.Pair, touched map[int]keyedRecord) []ha
 	case r.via != nil && r.via.inGroup: // each poll may start anywhere, so a record that the group skips counts as lost
 		return nil
 	case r.via != nil:
-		return []harness.Violation{{Kind: SkippedRecord, Try: func() harness.Planted { return l.skip(r.record) }}}
+		return []consistency.Violation{{Kind: SkippedRecord, Try: func() consistency.Planted { return l.skip(r.record) }}}
 	case p.Final:
 		return nil
 	}
-	return []harness.Violation{
-		{Kind: harness.LostWrite, Try: func() harness.Planted { return l.lose(r.record) }},
-		{Kind: harness.Duplicate, Try: func() harness.Planted { return l.repeat(r.record) }},
+	return []consistency.Violation{
+		{Kind: consistency.LostWrite, Try: func() consistency.Planted { return l.lose(r.record) }},
+		{Kind: consistency.Duplicate, Try: func() consistency.Planted { return l.repeat(r.record) }},
 	}
 }
 
@@ -87,7 +87,7 @@ func (l intactLog) excerpt(r record) (part *log, via *subscription) {
 }
 
 // lose removes an acknowledged record from every subscription.
-func (l intactLog) lose(r record) harness.Planted {
+func (l intactLog) lose(r record) consistency.Planted {
 	part, _ := l.excerpt(r)
 	for _, s := range part.subscriptions {
 		s.records = slices.DeleteFunc(s.records, isPlanted)
@@ -96,7 +96,7 @@ func (l intactLog) lose(r record) harness.Planted {
 }
 
 // repeat applies a write twice. The copy reaches the subscriptions that went on to the next record.
-func (l intactLog) repeat(r record) harness.Planted {
+func (l intactLog) repeat(r record) consistency.Planted {
 	part, _ := l.excerpt(r)
 	for _, s := range part.subscriptions {
 		if i := slices.IndexFunc(s.records, isPlanted); i >= 0 && i+1 < len(s.records) {
@@ -107,9 +107,9 @@ func (l intactLog) repeat(r record) harness.Planted {
 }
 
 // skip removes a record from one subscription.
-func (l intactLog) skip(r record) harness.Planted {
+func (l intactLog) skip(r record) consistency.Planted {
 	if r == r.via.records[len(r.via.records)-1] || r == r.via.records[0] && !r.via.hasStart {
-		return harness.Impossible // the subscription would merely have ended earlier, or started later
+		return consistency.Impossible // the subscription would merely have ended earlier, or started later
 	}
 	part, via := l.excerpt(r)
 	via.records = slices.DeleteFunc(via.records, isPlanted)
@@ -119,16 +119,16 @@ func (l intactLog) skip(r record) harness.Planted {
 func isPlanted(r record) bool { return r.offset == plantedOffset }
 
 // outcome checks an excerpt. The checker is exact, so a violation that it does not find left no trace in the history.
-func outcome(part *log) harness.Planted {
+func outcome(part *log) consistency.Planted {
 	var found findings
 	found.check(context.Background(), part, history.History{})
 	if found.noted > 0 {
-		return harness.Found
+		return consistency.Found
 	}
-	return harness.Unseen
+	return consistency.Unseen
 }
 
 func whyUndetectedAfterDiscards() map[string]string {
 	const why = "the server discarded many records before any subscription read them; compact less often, or lower the rate"
-	return map[string]string{harness.LostWrite: why, harness.Duplicate: why}
+	return map[string]string{consistency.LostWrite: why, consistency.Duplicate: why}
 }

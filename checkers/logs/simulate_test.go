@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -171,7 +171,7 @@ func (s *simulation) serve(c *client) history.Op {
 
 func TestACorrectLogIsValid(t *testing.T) {
 	for seed := range uint64(100) {
-		if v := verdictOf(t, simulate(seed, 1000).History()); v.Validity != harness.Valid {
+		if v := verdictOf(t, simulate(seed, 1000).History()); v.Validity != consistency.Valid {
 			t.Fatalf("seed %d: %s: %s %+v", seed, v.Validity, v.Reason, v.Anomalies)
 		}
 	}
@@ -213,12 +213,12 @@ func TestInjectedAnomaliesAreFound(t *testing.T) {
 		inject func(victim)
 		broken string
 	}{
-		SkippedRecord:        {func(v victim) { v.poll.Output = slices.Delete(v.records, v.at, v.at+1) }, "gapless"},
-		SubscriptionWentBack: {func(v victim) { v.records[v.at], v.records[v.at+1] = v.records[v.at+1], v.records[v.at] }, "in-order"},
-		harness.Duplicate:    {func(v victim) { v.insertAfter([]int64{v.record[0] + 1, v.record[1]}) }, "one-order"},
-		PhantomRecord:        {func(v victim) { v.insertAfter([]int64{v.record[0] + 1, 1 << 40}) }, "one-order"},
-		AbortedRead:          {func(v victim) { v.write.Outcome = history.Fail }, "definite-errors"},
-		harness.LostWrite: {func(v victim) {
+		SkippedRecord:         {func(v victim) { v.poll.Output = slices.Delete(v.records, v.at, v.at+1) }, "gapless"},
+		SubscriptionWentBack:  {func(v victim) { v.records[v.at], v.records[v.at+1] = v.records[v.at+1], v.records[v.at] }, "in-order"},
+		consistency.Duplicate: {func(v victim) { v.insertAfter([]int64{v.record[0] + 1, v.record[1]}) }, "one-order"},
+		PhantomRecord:         {func(v victim) { v.insertAfter([]int64{v.record[0] + 1, 1 << 40}) }, "one-order"},
+		AbortedRead:           {func(v victim) { v.write.Outcome = history.Fail }, "definite-errors"},
+		consistency.LostWrite: {func(v victim) {
 			for i, p := range v.h.Pairs {
 				if records, isPoll := p.Output.([]any); isPoll {
 					v.h.Pairs[i].Output = slices.DeleteFunc(records, func(r any) bool { return r.([]int64)[0] == v.record[0] })
@@ -232,7 +232,7 @@ func TestInjectedAnomaliesAreFound(t *testing.T) {
 			c.inject(chooseVictim(h, s.rng))
 
 			v := verdictOf(t, h)
-			if broken := weakerOf(v, harness.Invalid); !slices.Equal(names(v), []string{name}) || broken != c.broken {
+			if broken := weakerOf(v, consistency.Invalid); !slices.Equal(names(v), []string{name}) || broken != c.broken {
 				t.Fatalf("%s, seed %d: found %q, which breaks %q", name, seed, names(v), broken)
 			}
 			checkWitnesses(t, v)
@@ -242,7 +242,7 @@ func TestInjectedAnomaliesAreFound(t *testing.T) {
 
 func BenchmarkCheck(b *testing.B) {
 	h := simulate(1, 200_000).History()
-	var v harness.Verdict
+	var v consistency.Verdict
 	for b.Loop() {
 		v = verdictOf(b, h)
 	}
@@ -263,7 +263,7 @@ func BenchmarkSkipsFarAhead(b *testing.B) {
 		}
 		b.Run(fmt.Sprint(records), func(b *testing.B) {
 			for b.Loop() {
-				if v := verdictOf(b, s.History); v.Validity != harness.Invalid {
+				if v := verdictOf(b, s.History); v.Validity != consistency.Invalid {
 					b.Fatal(v.Validity)
 				}
 			}

@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // checkProgress finds the deliveries that do not advance a subscription. It reports whether there are none.
@@ -106,7 +107,7 @@ func (f *findings) noteGaps(l *log, gaps []gap, order []record, lost map[int64]b
 			f.lossLeftGap = true
 		}
 		if doubtful := g.among(undelivered); len(doubtful) > 0 {
-			f.doubt(harness.Durable, func() string {
+			f.doubt(consistency.Durable, func() string {
 				return fmt.Sprintf("%s of %s was skipped and never delivered, and no final subscription shows whether it was lost",
 					l.describe(order[doubtful[0]]), l)
 			})
@@ -150,7 +151,7 @@ func (f *findings) noteSkip(l *log, g gap, first record, count int, deliveries d
 	f.blame(skip, l, after, func() example {
 		what := "a record: " + l.describe(first)
 		if count > 1 {
-			what = harness.Counted(count, "record") + ", starting with " + l.describe(first)
+			what = prose.Counted(count, "record") + ", starting with " + l.describe(first)
 		}
 		e := passing(l, before, after)
 		e.records = append(e.records, first)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 )
 
@@ -28,10 +28,10 @@ func TestTrimmedRecordsAreNotLost(t *testing.T) {
 		"a missing prefix":               {true, func(s *script) { finally(s, rest) }, "", 3},
 		"everything before the fault":    {true, func(s *script) { finally(s, rest[1:]) }, "", 4},
 		"a subscriber that fell behind":  {true, func(s *script) { s.poll(1, 4, 5); finally(s, rest) }, "", 3},
-		"another fault":                  {false, func(s *script) { finally(s, rest) }, harness.LostWrite, 0},
-		"a write after the fault":        {true, func(s *script) { finally(s, rest[2:]) }, harness.LostWrite, 4},
-		"a hole after an older record":   {true, func(s *script) { finally(s, []int64{2, 4, 5, 6, 7}) }, harness.LostWrite, 1},
-		"a hole between two final polls": {true, func(s *script) { finally(s, []int64{2}, rest) }, harness.LostWrite, 1},
+		"another fault":                  {false, func(s *script) { finally(s, rest) }, consistency.LostWrite, 0},
+		"a write after the fault":        {true, func(s *script) { finally(s, rest[2:]) }, consistency.LostWrite, 4},
+		"a hole after an older record":   {true, func(s *script) { finally(s, []int64{2, 4, 5, 6, 7}) }, consistency.LostWrite, 1},
+		"a hole between two final polls": {true, func(s *script) { finally(s, []int64{2}, rest) }, consistency.LostWrite, 1},
 		"a skip within a poll":           {true, func(s *script) { s.poll(1, 2, 4); finally(s, rest) }, SkippedRecord, 3},
 		"a skip of a later write":        {true, func(s *script) { s.poll(1, 6); finally(s, rest) }, SkippedRecord, 3},
 		"a client that reports trims": {true, func(s *script) {
@@ -51,7 +51,7 @@ func TestTrimmedRecordsAreNotLost(t *testing.T) {
 
 		v := verdictOf(t, s.History)
 		got := strings.Join(names(v), ", ")
-		if got != c.want || v.Stats["discarded"] != c.discarded || c.want == "" && v.Validity != harness.Valid {
+		if got != c.want || v.Stats["discarded"] != c.discarded || c.want == "" && v.Validity != consistency.Valid {
 			t.Errorf("%s: %s with %q and %d discarded records; want %q and %d", name, v.Validity, got, v.Stats["discarded"], c.want, c.discarded)
 		}
 		checkWitnesses(t, v)
@@ -70,7 +70,7 @@ func TestTrimmedRecordsAddNoPower(t *testing.T) {
 	s.poll(1, 46, 47, 48, 49, 50, 51)
 
 	v := verdictOf(t, s.History)
-	if got := v.Power(context.Background(), s.History).Noticed[harness.LostWrite]; got != 0.1 || v.WhyUndetected[harness.LostWrite] == "" {
+	if got := v.Power(context.Background(), s.History).Noticed[consistency.LostWrite]; got != 0.1 || v.WhyUndetected[consistency.LostWrite] == "" {
 		t.Errorf("the power for a lost write is %v, want 0.1 with a reason", got)
 	}
 }

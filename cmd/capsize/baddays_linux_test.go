@@ -15,7 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -116,7 +117,7 @@ func TestADiskThatFillsUpInSimulation(t *testing.T) {
 	t.Parallel()
 	p := launch(t, "run", "raft", "--json", "--runtime", "virtual", "--nemesis", "none", "--time-limit", "2m", "--seed", "1", "--out", smallDisk(t))
 	p.exits(t, cliEnvironment)
-	if res := p.results(t); res.ErrorKind != harness.ErrorDiskFull || res.Ops.OK == 0 {
+	if res := p.results(t); res.ErrorKind != record.ErrorDiskFull || res.Ops.OK == 0 {
 		t.Errorf("the error is %q of the kind %q, with %d ok", res.Error, res.ErrorKind, res.Ops.OK)
 	}
 }

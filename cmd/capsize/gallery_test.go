@@ -20,10 +20,13 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // The gallery is results/gallery. For each target and setting it has a small plan, a recorded run, and how many runs
@@ -130,7 +133,7 @@ func TestGallery(t *testing.T) {
 
 // verdictOf returns the parts of the results that a new version of capsize must not change.
 func verdictOf(res harness.Results) string {
-	text := fmt.Sprintf("%s, exit code %d", res.Verdict, report.OutcomeOf(res).Exit)
+	text := fmt.Sprintf("%s, exit code %d", res.Verdict, layout.OutcomeOf(res).Exit)
 	for _, f := range nights.BySeverity(res).Findings {
 		text += fmt.Sprintf("; %d × %s (breaks %s, promised: %t, required: %t, excluded: %t)",
 			f.Count, f.Name, f.Guarantee, f.Promised, f.Required, f.Excluded != nil)
@@ -169,7 +172,7 @@ func (e exhibit) make(t *testing.T) {
 	plan := filepath.Join(folder, "repro.yaml")
 	sum := tally{Names: map[string]int{}, Command: "capsize run results/gallery/" + e.name + "/repro.yaml --seed N"}
 	best := harness.Results{}
-	var together report.Compared
+	var together comparereport.Compared
 	runs := *gallerySeeds
 	if e.rare {
 		runs *= 10
@@ -181,7 +184,7 @@ func (e exhibit) make(t *testing.T) {
 		}
 		res := capsizetest.Run(t, "check", "latest", "--json", "--save", "--out", out)
 		res.Dir = filepath.Join(out, res.Run)
-		in, err := report.Gather(res)
+		in, err := runreport.Gather(res)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -219,13 +222,13 @@ func (e exhibit) make(t *testing.T) {
 }
 
 // figuresOf returns the cells of a row of the table of costs.
-func figuresOf(c *report.Compared) []string {
-	(&report.Comparison{Targets: []*report.Compared{c}}).Finish()
+func figuresOf(c *comparereport.Compared) []string {
+	(&comparereport.Comparison{Targets: []*comparereport.Compared{c}}).Finish()
 	share := func(of *float64) string {
 		if of == nil {
 			return "–"
 		}
-		return harness.Percent(*of)
+		return prose.Percent(*of)
 	}
 	recovery := fmt.Sprintf("more than %.1f s", c.UnrecoveredMS/1000)
 	if c.RecoveryMS != nil {

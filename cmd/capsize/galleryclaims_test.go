@@ -23,9 +23,11 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets"
 )
 
@@ -122,7 +124,7 @@ func (r *storedRun) violates() bool {
 }
 
 func (r *storedRun) isConclusive() bool {
-	isUnmet := func(rule harness.CoverageRule) bool { return !rule.Met }
+	isUnmet := func(rule record.CoverageRule) bool { return !rule.Met }
 	return r.results.Verdict != harness.Unknown && r.results.Verdict != harness.Error && !slices.ContainsFunc(r.results.Coverage, isUnmet)
 }
 
@@ -239,7 +241,7 @@ func (p *galleryPage) checkAnomaly(row shownRow, link *html.Node) {
 		return
 	}
 	isShown := func(f harness.Finding) bool {
-		return f.Name == text || harness.Number(f.Count) == number.FindString(text)
+		return f.Name == text || prose.Number(f.Count) == number.FindString(text)
 	}
 	hasIt := func(run *storedRun) bool {
 		return runOf(link) == run.Dir && slices.ContainsFunc(run.results.Findings, isShown)
@@ -277,7 +279,7 @@ func wantedCell(row *storedRow, column string) string {
 
 	switch {
 	case violations > 0:
-		return fmt.Sprintf(`^✗ .* in %d of %s($| no writes)`, violations, harness.Counted(violations+passes, "run"))
+		return fmt.Sprintf(`^✗ .* in %d of %s($| no writes)`, violations, prose.Counted(violations+passes, "run"))
 	case passes == 0 && column == "search":
 		return `^(– not needed|– not tested|\? inconclusive)`
 	case passes == 0 && !slices.ContainsFunc(row.Runs, func(run *storedRun) bool { return run.Trial == trialOfColumn[column] }):
@@ -285,7 +287,7 @@ func wantedCell(row *storedRow, column string) string {
 	case passes == 0:
 		return `^\? inconclusive`
 	case column == "search" && passes < 30:
-		return `^~ hardly searched ` + harness.Counted(passes, "run")
+		return `^~ hardly searched ` + prose.Counted(passes, "run")
 	case column == "hung disk" || column == "partial partition":
 		hasLongOutage := func(run *storedRun) bool { return run.Trial == trialOfColumn[column] && run.results.LongOutage != nil }
 		if at := slices.IndexFunc(row.Runs, hasLongOutage); at >= 0 {
@@ -294,18 +296,18 @@ func wantedCell(row *storedRow, column string) string {
 		}
 		return `^` + mark + ` >?` + outageText(*passed.Faults[0].Served.StoppedMS) + ` `
 	case column == "search":
-		return fmt.Sprintf(`^%s %s failure rate ≤%s%%`, mark, harness.Counted(passes, "run"), failureBound(passes))
+		return fmt.Sprintf(`^%s %s failure rate ≤%s%%`, mark, prose.Counted(passes, "run"), failureBound(passes))
 	case column == "maximum load":
 		return `^` + mark + ` [\d,]+ ops/s`
 	}
-	return `^` + mark + ` ` + harness.Counted(passes, "run") + `\b`
+	return `^` + mark + ` ` + prose.Counted(passes, "run") + `\b`
 }
 
 func outageText(ms float64) string {
 	if ms < 300 {
 		return "<300 ms"
 	}
-	return harness.HowLong(time.Duration(ms * float64(time.Millisecond)))
+	return prose.HowLong(time.Duration(ms * float64(time.Millisecond)))
 }
 
 // failureBound returns the percentage of failures with which some runs would all pass once in twenty times, rounded up to two digits.
@@ -317,7 +319,7 @@ func failureBound(passes int) string {
 
 // checkVerdict checks that a row has a verdict, and that it follows from the marks and from all other runs of the gallery.
 func (p *galleryPage) checkVerdict(row shownRow, marks string, everyRun []harness.Results) {
-	needs, _ := harness.ParseNeeds(p.Require)
+	needs, _ := record.ParseNeeds(p.Require)
 	counterexample := slices.IndexFunc(everyRun, func(r harness.Results) bool {
 		isByDesign := func(f harness.Finding) bool { return f.Breaks(needs.Guarantees) != "" && !f.Promised } // a bug is declared instead
 		return r.Target == row.Target && slices.ContainsFunc(r.Findings, isByDesign)
@@ -456,10 +458,10 @@ func (p *galleryPage) checkLinks() {
 }
 
 func (p *galleryPage) pageOf(run *storedRun) string {
-	in, err := report.Gather(run.results)
+	in, err := runreport.Gather(run.results)
 	in.Logs = nil
 	var page strings.Builder
-	if err := cmp.Or(err, report.HTML(&page, in)); err != nil {
+	if err := cmp.Or(err, runreport.HTML(&page, in)); err != nil {
 		p.Fatal(err)
 	}
 	return page.String()
@@ -478,7 +480,7 @@ func (p *galleryPage) checkPicture() {
 			continue
 		}
 
-		in, err := report.Gather(row.run(runOf(find(picture, "a", "")[0])).results)
+		in, err := runreport.Gather(row.run(runOf(find(picture, "a", "")[0])).results)
 		if err != nil {
 			p.Fatal(err)
 		}
@@ -491,7 +493,7 @@ func (p *galleryPage) checkPicture() {
 					continue
 				}
 				fraction := *timely + *slow[i][kind]
-				if !strings.Contains(shown, []string{"reads", "writes"}[kind]+harness.Percent(fraction)) {
+				if !strings.Contains(shown, []string{"reads", "writes"}[kind]+prose.Percent(fraction)) {
 					p.Errorf("the picture of %s says %q, but its run has %.3f", row.Target, shown, fraction)
 				}
 			}

@@ -16,8 +16,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -37,7 +38,7 @@ const comparisonFile, comparisonPage = "comparison.json", "compare.html"
 type indexLink struct{ Text, Href string }
 
 type indexedComparison struct {
-	report.Comparison
+	comparereport.Comparison
 	Title string
 	Runs  []indexLink
 	// Pruned has the settings whose run at maximum load make-comparison has removed.
@@ -58,7 +59,7 @@ func reopenComparison(t *testing.T, name, title string) indexedComparison {
 	}
 
 	c := indexedComparison{Title: title}
-	c.Comparison = capsizetest.RunFor[report.Comparison](t, "compare", filepath.Join(copied, comparisonFile), "--page", rebuilt, "--json")
+	c.Comparison = capsizetest.RunFor[comparereport.Comparison](t, "compare", filepath.Join(copied, comparisonFile), "--page", rebuilt, "--json")
 	c.Page = path.Join(dir, comparisonPage)
 	expectGalleryFile(t, c.Page, capsizetest.ReadFile(t, rebuilt))
 
@@ -113,7 +114,7 @@ func TestManualPagesOfTheGallery(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		histories = append(histories, indexLink{Text: report.Brief(results), Href: e.name})
+		histories = append(histories, indexLink{Text: runreport.Brief(results), Href: e.name})
 	}
 
 	var page strings.Builder

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/targets"
 )
 
@@ -49,7 +50,7 @@ func TestEveryKnownBugIsDeclaredCompletely(t *testing.T) {
 		if !strings.HasPrefix(bug.Page, "docs/evidence/") || len(bug.Versions) == 0 || bug.Conditions == "" || bug.Realism == "" {
 			t.Errorf("%s lacks a page, a version, its conditions or its realism", bug.Title)
 		}
-		if err := harness.CheckGuarantee(bug.Guarantee); err != nil {
+		if err := consistency.CheckGuarantee(bug.Guarantee); err != nil {
 			t.Errorf("%s: %v", bug.Title, err)
 		}
 	}

@@ -9,12 +9,10 @@ import (
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets"
-	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
 func main() {
-	local.Main(targets.Services()) // does not return if this process was started as a node
 	catalogue := cli.Catalogue{
 		Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All(), Models: workloads.Models(),
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 )
 
 // many is for [takes], if there is no upper limit.
@@ -29,7 +29,7 @@ func takes(least, most int, what string, examples ...string) cobra.PositionalArg
 		}
 		given := "no arguments"
 		if len(args) > 0 {
-			given = harness.Counted(len(args), "argument") + ": " + strings.Join(args, " ")
+			given = prose.Counted(len(args), "argument") + ": " + strings.Join(args, " ")
 		}
 		do := slice.Map(examples, func(example string) string { return c.CommandPath() + " " + example })
 		return advice.Refuse("%s %s, but got %s", c.CommandPath(), what, given).Try(strings.Join(do, ", or "))
@@ -113,7 +113,7 @@ func flagError(c *cobra.Command, err error) error {
 	if unknown := new(pflag.NotExistError); errors.As(err, &unknown) {
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		text += harness.DidYouMean("--"+unknown.GetSpecifiedName(), names)
+		text += prose.DidYouMean("--"+unknown.GetSpecifiedName(), names)
 	}
 	return advice.Refuse("%s", text).Try(help)
 }

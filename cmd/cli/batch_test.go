@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/series/runner"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/program"
 )

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/checkers/isolation"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/records"
 )
 
 func (a *app) checkCommand() *cobra.Command {
@@ -77,7 +77,7 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 		res.Dir = s.Folder.Dir
 	}
 	if save && ctx.Err() == nil { // an interrupted check must not replace the results of a complete one
-		a.Warn(errors.Join(res.Save(*s.Folder), report.Write(res)))
+		a.Warn(errors.Join(res.Save(*s.Folder), runreport.Write(res)))
 	}
 	a.exit = exitCode(res)
 	if o.page != "" {
@@ -85,7 +85,7 @@ func (a *app) check(ctx context.Context, ref string, r reading, o output, save b
 		if err != nil {
 			return err
 		}
-		if err := writePage(o.page, func(w io.Writer) error { return report.HTML(w, in) }); err != nil {
+		if err := writePage(o.page, func(w io.Writer) error { return runreport.HTML(w, in) }); err != nil {
 			return err
 		}
 	}

@@ -9,14 +9,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/series/records"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 )
 
 // reading is the options for reading and checking a history.
@@ -105,7 +106,7 @@ func (j *judging) bind(c *cobra.Command) {
 
 // within returns a context that carries the options.
 func (j judging) within(ctx context.Context) (context.Context, error) {
-	o := harness.CheckOptionsOf(ctx)
+	o := consistency.CheckOptionsOf(ctx)
 	o.EveryKey = j.every
 	ctx = o.With(ctx)
 	if j.engine == "" {
@@ -164,7 +165,7 @@ func formatNames() []string {
 func boundMemory(c *cobra.Command) {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		return memlimit.Run(memlimit.Default(), func() error { return run(c, args) })
+		return pool.WithinMemory(pool.DefaultMemory(), func() error { return run(c, args) })
 	}
 }
 

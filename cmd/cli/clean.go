@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/containers"
 )
 
@@ -91,7 +91,7 @@ func (a *app) cleanImages(dry bool) error {
 		fmt.Fprintln(a.Stdout, "The cache has no images.")
 	}
 	for _, e := range entries {
-		name := fmt.Sprintf("%s (%s)", report.Printable(e.Name), harness.Size(e.Size))
+		name := fmt.Sprintf("%s (%s)", layout.Printable(e.Name), prose.Size(e.Size))
 		switch {
 		case e.IsInUse:
 			fmt.Fprintf(a.Stdout, "- %s skipped: a running command uses it\n", name)

@@ -2,7 +2,6 @@
 // workloads, faults or datatypes, add them to a [Catalogue] and call [Main]. See testdata/own for a complete example.
 //
 //	func main() {
-//	    local.Main(targets.Services()) // in a child process, runs a node of a local cluster and exits
 //	    os.Exit(cli.Main(context.Background(), catalogue, os.Args[1:]))
 //	}
 //
@@ -13,8 +12,11 @@
 //	    Models:    workloads.Models(),
 //	}
 //
-// This package parses flags, calls the packages below internal, and prints. A command's files are named after it, and no other file uses
-// them.
+// [Main] also runs the nodes of the built-in stores, which are child processes of the same executable, so call it
+// first.
+//
+// This package parses flags, calls the products in the module's directory internal, and prints. A command's files are
+// named after it, and no other file uses them.
 //
 // Every command follows these rules, which the scripts in testdata/script verify:
 //
@@ -38,21 +40,24 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/indocker"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
 	"github.com/capsize-dev/capsize/internal/host/memory"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/series/records"
+	"github.com/capsize-dev/capsize/internal/series/runner"
+	"github.com/capsize-dev/capsize/internal/series/trust"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/targets"
+	"github.com/capsize-dev/capsize/targets/local"
 )
 
 // The exit codes. For several runs, the first that occurs in the order 1, 4, 3, 5, 6, 0 is used.
@@ -94,6 +99,8 @@ func newApp(catalogue Catalogue, stdout, stderr io.Writer) *app {
 
 // Main runs one command line and returns the exit code.
 func Main(ctx context.Context, catalogue Catalogue, args []string) int {
+	local.Main(targets.Services()) // does not return if this process was started as a node
+
 	a := newApp(catalogue, os.Stdout, os.Stderr)
 	if virtualtime.IsChild() {
 		if err := a.runner.RecordVirtual(os.Stdin); err != nil {
@@ -133,7 +140,7 @@ func interruptible(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 func (a *app) root() *cobra.Command {
-	program := report.Program()
+	program := layout.Program()
 	name := program
 	if strings.ContainsAny(program, " /") {
 		name = "capsize" // for completion
@@ -148,7 +155,7 @@ func (a *app) root() *cobra.Command {
 		Args:          cobra.ArbitraryArgs, // they may be a command for --in-docker
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return advice.Refuse("unknown command %q%s", args[0], harness.DidYouMean(args[0], commandNames(c))).
+				return advice.Refuse("unknown command %q%s", args[0], prose.DidYouMean(args[0], commandNames(c))).
 					Tryf("%s lists the commands", cmdline.New("help", "commands"))
 			}
 			return c.Help()
@@ -200,7 +207,7 @@ func commandNames(root *cobra.Command) []string {
 }
 
 // exitCode returns the exit code for the results, which is the one in the reports.
-func exitCode(res harness.Results) int { return report.OutcomeOf(res).Exit }
+func exitCode(res harness.Results) int { return layout.OutcomeOf(res).Exit }
 
 // complain prints an error and returns its exit code.
 func (a *app) complain(err error) int {
@@ -208,7 +215,7 @@ func (a *app) complain(err error) int {
 	if errors.Is(err, harness.ErrRefused) {
 		code = ExitUsage
 	}
-	if errors.Is(err, memlimit.ErrExceeded) || errors.Is(err, investigate.ErrNotIdentical) {
+	if errors.Is(err, pool.ErrOutOfMemory) || errors.Is(err, investigate.ErrNotIdentical) {
 		code = ExitUnknown
 	}
 	if errors.Is(err, context.Canceled) {

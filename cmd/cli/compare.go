@@ -11,12 +11,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/compare"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -246,7 +246,7 @@ func (a *app) showComparison(m compareFlags, o output) error {
 }
 
 // presentComparison prints the comparison, also if its page can't be written.
-func (a *app) presentComparison(all report.Comparison, m compareFlags, o output) error {
+func (a *app) presentComparison(all comparereport.Comparison, m compareFlags, o output) error {
 	var unwritten error
 	if m.page != "" {
 		if unwritten = writePage(m.page, all.HTML); unwritten != nil {

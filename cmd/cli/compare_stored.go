@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/compare"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/compare"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
 )
 
 // TestTheComparisonIsAlwaysPrinted: its page may no longer be writable after all the runs.
@@ -20,7 +20,7 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 		var out strings.Builder
 		a := newApp(Catalogue{}, &out, io.Discard)
 		page := filepath.Join(t.TempDir(), "missing", "compare.html")
-		all := report.Comparison{Targets: []*report.Compared{{Target: "lww"}}}
+		all := comparereport.Comparison{Targets: []*comparereport.Compared{{Target: "lww"}}}
 		all.Finish()
 		err := a.presentComparison(all, compareFlags{page: page}, o)
 		if err == nil || !strings.Contains(out.String(), "lww") || strings.Contains(out.String(), page) {

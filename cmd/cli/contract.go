@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
@@ -88,6 +88,6 @@ func (a *app) printRule(r program.RuleResult) {
 		details = append(details, strings.Split(r.Broken.Error(), "\n")...)
 	}
 	for _, line := range details {
-		fmt.Fprintln(a.Stdout, "    "+report.Printable(line))
+		fmt.Fprintln(a.Stdout, "    "+layout.Printable(line))
 	}
 }

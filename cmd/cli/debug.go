@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const debugHelp = `debug replays a simulated run, holds it just before its violation, and
@@ -108,11 +108,11 @@ func (a *app) debug(ctx context.Context, ref, out string, options investigate.De
 		fmt.Fprintln(a.Stdout, "✓ the history stayed identical under the debugger")
 	case result.Unfinished:
 		a.exit = ExitUnknown
-		fmt.Fprintf(a.Stdout, "? the run did not finish; its history was identical up to %s\n", harness.At(result.Difference.At))
+		fmt.Fprintf(a.Stdout, "? the run did not finish; its history was identical up to %s\n", prose.At(result.Difference.At))
 		fmt.Fprintln(a.Stdout, `  do     answer "n" when Delve offers to kill the process`)
 	default:
 		a.exit = ExitUnknown
-		fmt.Fprintf(a.Stdout, "? the history changed under the debugger, from %s on\n", harness.At(result.Difference.At))
+		fmt.Fprintf(a.Stdout, "? the history changed under the debugger, from %s on\n", prose.At(result.Difference.At))
 		fmt.Fprintln(a.Stdout, `  why    Delve's commands "call" and "set" change the run`)
 	}
 	return nil

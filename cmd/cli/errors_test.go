@@ -13,11 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/report/figure"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/series/pool"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/workloads"
@@ -93,7 +95,7 @@ func TestAStoredRunKeepsItsAdviceAsData(t *testing.T) {
 	}
 
 	var printed strings.Builder
-	if err := report.Text(&printed, report.Input{Results: res}, report.TextOptions{Naming: planflags.Naming{}}); err != nil {
+	if err := runreport.Text(&printed, figure.Input{Results: res}, layout.TextOptions{Naming: planflags.Naming{}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"why unknown flag --port", "do set port: 7", "ignored --runtime; confirm it with runtime: native"} {

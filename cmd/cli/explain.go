@@ -9,14 +9,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/lookup"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/records"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // explanation is the options for showing and writing violations.
@@ -120,7 +122,7 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 	} else if res, err = s.CheckKey(ctx, e.key, ref); err != nil {
 		return err
 	}
-	a.exit = report.OutcomeOf(res).Exit
+	a.exit = layout.OutcomeOf(res).Exit
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
@@ -138,7 +140,7 @@ func (a *app) presentExplained(res harness.Results, o output) error {
 	if err != nil {
 		return err
 	}
-	return report.Explain(a.Stdout, in, lookup.Meaning, a.textOptions(o))
+	return runreport.Explain(a.Stdout, in, lookup.Meaning, a.textOptions(o))
 }
 
 // writeWitness writes the operations that prove the violations to the files of the options. flags are those
@@ -158,7 +160,7 @@ func (a *app) writeWitness(ctx context.Context, e explanation, h history.History
 			return err
 		}
 		fmt.Fprintf(a.Stderr, "wrote %s (%s) to %s (%s)\n",
-			harness.Counted(proved, "counterexample"), harness.Counted(len(witness.Pairs), "operation"), file, form)
+			prose.Counted(proved, "counterexample"), prose.Counted(len(witness.Pairs), "operation"), file, form)
 		console.PrintSteps(a.Stderr, withModel(cmdline.New("check", file), res).Add(flags...).Typed())
 	}
 	return nil

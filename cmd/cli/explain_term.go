@@ -10,15 +10,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/cmd/cli/internal/lookup"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/reference"
 )
 
@@ -39,7 +39,7 @@ func (a *app) explainTerm(root *cobra.Command, words []string, o output) (isTerm
 	}
 
 	// A mistyped path or name of a run has its own advice.
-	near := harness.Nearest(term, reference.Names(pages))
+	near := prose.Nearest(term, reference.Names(pages))
 	if near == "" || strings.ContainsAny(term, "./") || strings.HasPrefix(near, store.Latest) {
 		return false, nil
 	}
@@ -51,7 +51,7 @@ func commandsPage(root *cobra.Command) reference.Page {
 	commands := reference.Section{Kind: "command"}
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() {
-			about := folded(report.Advice(cmp.Or(c.Long, reference.Sentence(c.Short))), helpWidth)
+			about := folded(layout.Advice(cmp.Or(c.Long, reference.Sentence(c.Short))), helpWidth)
 			commands.Entries = append(commands.Entries, helpEntry(c.Name(), about, c.UsageString()))
 		}
 	}

@@ -9,12 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/records"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // export is the options for writing a history.
@@ -85,7 +86,7 @@ func (a *app) export(ctx context.Context, ref, out string, e export) error {
 	}
 	err = a.writeHistory(ctx, e.file, h, e.to)
 	if err == nil && e.file != "" {
-		fmt.Fprintf(a.Stderr, "wrote %s to %s (%s)\n", harness.Counted(len(h.Pairs), "operation"), e.file, e.to)
+		fmt.Fprintf(a.Stderr, "wrote %s to %s (%s)\n", prose.Counted(len(h.Pairs), "operation"), e.file, e.to)
 	}
 	return err
 }
@@ -108,7 +109,7 @@ func (e *export) settle() error {
 		}
 	}
 	if !slices.Contains(forms, e.to) {
-		return advice.Refuse("unknown output format %q%s", e.to, harness.DidYouMean(e.to, forms)).
+		return advice.Refuse("unknown output format %q%s", e.to, prose.DidYouMean(e.to, forms)).
 			Try("use one of " + strings.Join(forms, ", "))
 	}
 	return replaceable(e.file, e.force)
@@ -136,7 +137,7 @@ func (a *app) readExport(ref, out string, e export) (history.History, error) {
 			"checking the output may report violations that did not happen")
 	}
 	for _, note := range file.Notes {
-		fmt.Fprintf(a.Stderr, "note: %s\n", report.Printable(note))
+		fmt.Fprintf(a.Stderr, "note: %s\n", layout.Printable(note))
 	}
 	return file.History, nil
 }
@@ -154,7 +155,7 @@ func historyOf(folder store.Folder) (history.History, error) {
 	h := run.WorkloadHistory()
 	if omitted := len(run.History.Pairs) - len(h.Pairs); omitted > 0 {
 		h.Notes = append(h.Notes, fmt.Sprintf("left out %s, which no checker of a datatype accepts; the complete history is %s",
-			harness.Counted(omitted, "named request"), folder.Path(store.HistoryFile)))
+			prose.Counted(omitted, "named request"), folder.Path(store.HistoryFile)))
 	}
 	return h, nil
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // runGoScript runs a script from testdata/gorun in a Go module that has the example server in ./kv. The script has its own cache of

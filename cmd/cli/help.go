@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // helpCommand replaces cobra's, whose topics would be commands. Then "capsize server" would not be told from a mistyped "capsize serve".
@@ -23,7 +23,7 @@ func helpCommand() *cobra.Command {
 			}
 			at := slices.Index(topicNames(), args[0])
 			if at < 0 {
-				return advice.Refuse("unknown help topic %q%s", args[0], harness.DidYouMean(args[0], helpSubjects(root))).
+				return advice.Refuse("unknown help topic %q%s", args[0], prose.DidYouMean(args[0], helpSubjects(root))).
 					Tryf("%s lists the topics", cmdline.New("--help"))
 			}
 			_, err := fmt.Fprintln(c.OutOrStdout(), helpTopics[at].render(root))

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 )
 
 // helpTopic is a page of the help that is not about one command. It ends with the flags of the group that has its name.
@@ -116,7 +116,7 @@ func topicList(topics []helpTopic) string {
 }
 
 func (t helpTopic) render(root *cobra.Command) string {
-	text := folded(report.Advice(t.text), helpWidth)
+	text := folded(layout.Advice(t.text), helpWidth)
 	switch t.name {
 	case commandsTopic:
 		return text + "\n\n" + allCommands(root)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
+	"github.com/capsize-dev/capsize/internal/series/pool"
 )
 
 // jobCommand returns the hidden command that the worker processes of a batch run.

@@ -9,13 +9,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/series/console"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -58,7 +59,7 @@ func (c Catalogue) lists() map[string][]entry {
 		"models": slice.Map(c.Models, func(m checkers.Model) entry {
 			return entry{Name: m.Name, Summary: m.Doc, Functions: m.Functions}
 		}),
-		"guarantees": slice.Map(harness.Guarantees(), func(g harness.Guarantee) entry { // that --require accepts
+		"guarantees": slice.Map(consistency.Guarantees(), func(g harness.Guarantee) entry { // that --require accepts
 			return entry{Name: string(g), Summary: g.Doc(), Workloads: c.Parts().Checking(g)}
 		}),
 		"formats": slice.Map(history.Formats(), func(f history.Format) entry { return entry{Name: f.Name, Summary: f.Doc} }),
@@ -91,7 +92,7 @@ func (a *app) list(names []string, asJSON, bugs bool) error {
 	all, lists := a.catalogue.lists(), make(map[string][]entry)
 	for _, name := range names {
 		if _, ok := all[name]; !ok {
-			return advice.Refuse("unknown category %q%s", name, harness.DidYouMean(name, listOrder[:])).
+			return advice.Refuse("unknown category %q%s", name, prose.DidYouMean(name, listOrder[:])).
 				Try("use one of: " + strings.Join(listOrder[:], ", "))
 		}
 		lists[name] = all[name]

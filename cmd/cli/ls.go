@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/records"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -50,7 +50,7 @@ func (a *app) ls(ctx context.Context, o output) error {
 		return a.PrintJSON(runs)
 	}
 	if len(runs) == 0 {
-		fmt.Fprintf(a.Stderr, "no runs in %s yet; start one with %s\n", report.Printable(o.out), o.finding(cmdline.New("run")).Typed())
+		fmt.Fprintf(a.Stderr, "no runs in %s yet; start one with %s\n", layout.Printable(o.out), o.finding(cmdline.New("run")).Typed())
 		return nil
 	}
 	table := tabwriter.NewWriter(a.Stdout, 0, 0, 2, ' ', 0)

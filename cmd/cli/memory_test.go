@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/memlimit"
+	"github.com/capsize-dev/capsize/internal/series/pool"
 )
 
 // Running out of memory is neither a usage error nor a violation.
 func TestTooLittleMemory(t *testing.T) {
 	blocked := make(chan error)
 	defer close(blocked)
-	err := memlimit.Run(1, func() error { return <-blocked })
+	err := pool.WithinMemory(1, func() error { return <-blocked })
 
 	var stderr strings.Builder
 	a := newApp(Catalogue{}, io.Discard, &stderr)

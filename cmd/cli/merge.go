@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/nightly"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
 )
 
 func (a *app) mergeCommand() *cobra.Command {
@@ -28,7 +28,7 @@ If a shard is missing or did not finish, merge reports it and exits with code 4.
 				return err
 			}
 			a.exit = judged.Exit
-			return report.NightText(a.Stdout, judged, filepath.Join(out, nightdir.PageFile), a.textOptions(output{}))
+			return seriesreport.NightText(a.Stdout, judged, filepath.Join(out, nightdir.PageFile), a.textOptions(output{}))
 		},
 	}
 	c.Flags().StringVar(&out, "out", nightdir.Default, "write the merged results to `DIR`")

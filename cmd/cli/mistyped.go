@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/nightly"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 )
 
 const nightlyHelp = `nightly tests every combination of the targets, workloads and faults in a plan.
@@ -131,7 +131,7 @@ func (a *app) nightly(ctx context.Context, args []string, require string, o nigh
 		a.exit = ExitInterrupted
 		fmt.Fprintln(a.Stderr, "! interrupted: run the same command again to resume this nightly run")
 	}
-	return report.NightText(a.Stdout, judged, filepath.Join(o.Out, nightdir.PageFile), a.textOptions(output{}))
+	return seriesreport.NightText(a.Stdout, judged, filepath.Join(o.Out, nightdir.PageFile), a.textOptions(output{}))
 }
 
 // isShard reports whether an argument is meant as a shard, and not as a file.

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
 )
 
 // The value of --shard may follow "=" or a space, before or after the plan.

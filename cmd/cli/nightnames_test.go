@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
+	"github.com/capsize-dev/capsize/internal/nightly"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 

@@ -12,13 +12,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/records"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -78,11 +79,11 @@ func (a *app) present(res harness.Results, o output) error {
 		options.RunName = records.ShortName(in.Folder)
 		options.IsTrusted = in.Info.NeedsTrust() && a.records.IsTrusted(in.Folder)
 	}
-	return report.Text(a.Stdout, in, options)
+	return runreport.Text(a.Stdout, in, options)
 }
 
-func (a *app) textOptions(o output) report.TextOptions {
-	return report.TextOptions{
+func (a *app) textOptions(o output) layout.TextOptions {
+	return layout.TextOptions{
 		Width: console.Width(a.Stdout), Color: a.Styled(a.Stdout), Full: o.full, Page: o.page, Naming: a.Naming,
 		Runs: o.runs, Seeds: &o.seeds, Rerun: o.rerun, Unplanned: o.unplanned,
 	}
@@ -129,7 +130,7 @@ func replaceWith(ctx context.Context, path string, write func(io.Writer) error) 
 	err := store.Replace(path, func(w io.Writer) error { return cmp.Or(write(w), ctx.Err()) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return advice.Refuse("cannot write %s: directory %s does not exist", filepath.Base(path), filepath.Dir(path)).
-			Try("mkdir -p " + report.Quoted(filepath.Dir(path)))
+			Try("mkdir -p " + layout.Quoted(filepath.Dir(path)))
 	}
 	return err
 }

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
-	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/testing/moduletest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -72,7 +72,7 @@ func mustNameItself(t *testing.T, own string) {
 	for line := range strings.Lines(commands) {
 		name, _, is := strings.Cut(line, "\t")
 		if help, _ := output(t, own, name, "--help"); is && strings.Contains(help, " capsize "+name) {
-			t.Errorf("the help of %s names it \"capsize %s\": add it to advised in harness/report/program.go", name, name)
+			t.Errorf("the help of %s names it \"capsize %s\": add it to advised in internal/report/program.go", name, name)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -23,7 +23,7 @@ import (
 func (a *app) takeCommand(c *cobra.Command, args []string, p *plans.Plan) []string {
 	dash := c.ArgsLenAtDash()
 	isOther := func(word string) bool {
-		name, _ := harness.SplitOptions(word)
+		name, _ := record.SplitOptions(word)
 		name, _, _ = strings.Cut(name, "@")
 		return !plans.IsFile(word) && !slices.Contains(a.catalogue.targetNames(), name)
 	}

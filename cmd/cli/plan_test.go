@@ -12,10 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -219,7 +219,7 @@ func TestQuoted(t *testing.T) {
 		"kill:one": "kill:one", "": "''", "a b": "'a b'", "it's": `'it'\''s'`, "$HOME": "'$HOME'", "a;b": "'a;b'",
 		"partition,kill": "partition,kill",
 	} {
-		if got := report.Quoted(word); got != want || len(split(got)) != 1 || split(got)[0] != word {
+		if got := layout.Quoted(word); got != want || len(split(got)) != 1 || split(got)[0] != word {
 			t.Errorf("%q is quoted %s, which a shell reads as %q", word, got, split(got))
 		}
 	}

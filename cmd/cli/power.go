@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 func (a *app) powerCommand() *cobra.Command {
@@ -49,7 +49,7 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 	}
 	if why := s.History.Unclear; why != "" {
 		a.exit = ExitUnknown
-		_, err := fmt.Fprintf(a.Stdout, "no violations were planted, because the history cannot be checked: %s\n", report.Printable(why))
+		_, err := fmt.Fprintf(a.Stdout, "no violations were planted, because the history cannot be checked: %s\n", layout.Printable(why))
 		return err
 	}
 	power, err := s.Power(ctx)
@@ -70,9 +70,9 @@ func (a *app) power(ctx context.Context, ref string, r reading, o output) error 
 	for _, kind := range slices.Sorted(maps.Keys(power.Noticed)) {
 		during := "-"
 		if share, some := power.InFaults[kind]; some {
-			during = harness.Percent(share)
+			during = prose.Percent(share)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\n", kind, harness.Percent(power.Noticed[kind]), during)
+		fmt.Fprintf(table, "%s\t%s\t%s\n", kind, prose.Percent(power.Noticed[kind]), during)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 )
 
 func writeFile(t *testing.T, name, content string) {
@@ -92,7 +92,7 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 		"roles.yaml": "capsize run roles.yaml --allow-command --seed 7",
 		"roles.yaml -n 3 --nemesis kill:db --env C=d": "capsize run roles.yaml --allow-command --nemesis kill:db --nodes 3 --env C=d --seed 7",
 		"files.yaml --file b=c":                       "capsize run files.yaml --allow-command --file b=c --seed 7",
-		"files.yaml --file b=" + long:                 report.ReproCommand,
+		"files.yaml --file b=" + long:                 runreport.ReproCommand,
 	} {
 		if test, _ := resolved(t, strings.Fields(flags+" --seed 7")...); test.Repro != want {
 			t.Errorf("%s: got %s\nwant %s", flags, test.Repro, want)
@@ -103,7 +103,7 @@ func TestTheRerunCommandNamesThePlanFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if test, _, err := resolve(advisedApp(), nightly[0].Plan); err != nil || test.Repro != report.ReproCommand {
+	if test, _, err := resolve(advisedApp(), nightly[0].Plan); err != nil || test.Repro != runreport.ReproCommand {
 		t.Errorf("a run of a nightly plan is repeated with %q, %v", test.Repro, err)
 	}
 }

@@ -7,13 +7,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/series/runner"
 )
 
 const runHelp = `run starts a cluster, runs a workload while it injects faults, and checks the
@@ -143,7 +144,7 @@ func (a *app) conclude(res harness.Results, err error, o output) error {
 
 // withBudget sets the budget of each check.
 func withBudget(ctx context.Context, budget harness.Budget) context.Context {
-	options := harness.CheckOptionsOf(ctx)
+	options := consistency.CheckOptionsOf(ctx)
 	options.Budget = budget
 	return options.With(ctx)
 }

@@ -9,14 +9,18 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/figure"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/series/runner"
 )
 
 // runMany makes runs with one seed after the other. It says what they found together, and shows the first one that
@@ -27,7 +31,7 @@ func (a *app) runMany(ctx context.Context, series runner.Series, runs, jobs int,
 	}
 
 	p := series.Plan
-	all := report.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime, Accepted: series.Accepted}
+	all := seriesreport.Runs{Target: p.Target, Wanted: runs, Virtual: p.Runtime == harness.VirtualRuntime, Accepted: series.Accepted}
 	sums := newTotals(runs)
 	made := 0
 	next := func() (pool.Job, bool) {
@@ -48,20 +52,20 @@ func (a *app) runMany(ctx context.Context, series runner.Series, runs, jobs int,
 	}
 	err := a.runner.Batch(ctx, options, next, func(e pool.Result) {
 		sums.add(e)
-		needless := all.Add(report.Run{Seed: *e.Plan.Seed, Results: e.Results, Exit: e.Exit, Err: e.Err})
+		needless := all.Add(seriesreport.Run{Seed: *e.Plan.Seed, Results: e.Results, Exit: e.Exit, Err: e.Err})
 		a.Warn(os.RemoveAll(needless.Results.Dir))
 
 		// Rendering the reports takes a large part of a simulated run's time, and most runs repeat a known outcome.
 		isKept := e.Results.Dir != "" && e.Results.Dir != needless.Results.Dir
-		if e.SkipReports && isKept && e.Exit != ExitValid && e.Results.ErrorKind != harness.ErrorDiskFull {
-			a.Warn(report.Write(e.Results))
+		if e.SkipReports && isKept && e.Exit != ExitValid && e.Results.ErrorKind != record.ErrorDiskFull {
+			a.Warn(runreport.Write(e.Results))
 		}
 	})
 	return a.presentMany(ctx, &all, sums, series, o, err)
 }
 
 // presentMany sets the exit code of many runs, and prints their results. err is the error of an interrupted batch.
-func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, series runner.Series, o output, err error) error {
+func (a *app) presentMany(ctx context.Context, all *seriesreport.Runs, sums *totals, series runner.Series, o output, err error) error {
 	kept := all.Kept()
 	if len(kept) == 0 {
 		a.exit = ExitInterrupted
@@ -80,11 +84,11 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 	}
 	if worst.Results.Dir == "" {
 		if sums.Completed > 1 { // the error is that of one run
-			fmt.Fprintf(a.Stderr, "%s\n", report.Printable(all.String()))
+			fmt.Fprintf(a.Stderr, "%s\n", layout.Printable(all.String()))
 		}
 		return cmp.Or(worst.Err, err)
 	}
-	if worst.Exit != ExitInterrupted && worst.Results.ErrorKind != harness.ErrorDiskFull {
+	if worst.Exit != ExitInterrupted && worst.Results.ErrorKind != record.ErrorDiskFull {
 		a.Warn(all.Write())
 	}
 	a.Warn(store.Folder{Dir: worst.Results.Dir}.Point(worst.Exit == ExitViolation))
@@ -99,7 +103,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 		o.page = filepath.Join(worst.Results.Dir, store.ReportFile)
 		err = nil
 	case worst.Exit == ExitValid:
-		err = report.Text(a.Stdout, report.Input{Results: all.Together()}, a.textOptions(o))
+		err = runreport.Text(a.Stdout, figure.Input{Results: all.Together()}, a.textOptions(o))
 	default:
 		err = a.presentWorst(ctx, all, sums, series, o)
 	}
@@ -110,7 +114,7 @@ func (a *app) presentMany(ctx context.Context, all *report.Runs, sums *totals, s
 }
 
 // presentWorst prints the first run with the worst outcome, and the seeds of the others.
-func (a *app) presentWorst(ctx context.Context, all *report.Runs, sums *totals, series runner.Series, o output) error {
+func (a *app) presentWorst(ctx context.Context, all *seriesreport.Runs, sums *totals, series runner.Series, o output) error {
 	worst := all.Kept()[0]
 	o.runs = all.String() + "\nThe first of these runs:"
 	if all.Virtual && worst.Exit == ExitViolation && ctx.Err() == nil {
@@ -121,7 +125,7 @@ func (a *app) presentWorst(ctx context.Context, all *report.Runs, sums *totals, 
 }
 
 // introduceSimulated returns the line before the first violation of a search, which says whether its seed repeats it.
-func (a *app) introduceSimulated(ctx context.Context, run report.Run, p plans.Plan) string {
+func (a *app) introduceSimulated(ctx context.Context, run seriesreport.Run, p plans.Plan) string {
 	history := "a different history"
 	if a.repeats(ctx, run, p) {
 		history = "the same history"
@@ -130,7 +134,7 @@ func (a *app) introduceSimulated(ctx context.Context, run report.Run, p plans.Pl
 }
 
 // repeats reports whether a second simulation of a run has the same history. A supervised run has had one already.
-func (a *app) repeats(ctx context.Context, run report.Run, p plans.Plan) bool {
+func (a *app) repeats(ctx context.Context, run seriesreport.Run, p plans.Plan) bool {
 	folder := store.Folder{Dir: run.Results.Dir}
 	var info harness.RunInfo
 	if err := folder.ReadJSON(store.RunFile, &info); err == nil && info.Repeated && info.Divergence == "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // shortenedFaults returns a note if the time limit keeps a fault of the test from ever lasting as long as the user asked for.
@@ -27,7 +28,7 @@ func shortenedFaults(test harness.Test, asked time.Duration) string {
 		longer.TimeLimit = (longer.TimeLimit + max(asked/2, time.Second)).Truncate(time.Second)
 		if _, then := shortestFault(longer); isAbout(then, asked) {
 			return fmt.Sprintf("to fit into --time-limit %s, %s lasts %s instead of --fault-duration %s; use --time-limit %s or more",
-				plans.Short(test.TimeLimit), name, harness.HowLong(lasts), plans.Short(asked), plans.Short(longer.TimeLimit))
+				plans.Short(test.TimeLimit), name, prose.HowLong(lasts), plans.Short(asked), plans.Short(longer.TimeLimit))
 		}
 	}
 	return "" // the time limit is not the cause

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/contract/cause"
-	"github.com/capsize-dev/capsize/internal/series/runcount"
+	"github.com/capsize-dev/capsize/internal/judge/cause"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/runcount"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 )
 
 // resultsWithTotals is what "run --runs N --json" prints: the results of the worst run, with one more key.
@@ -63,7 +63,7 @@ func (t *totals) add(e pool.Result) {
 	if e.Err == nil {
 		outcome.Identities = slice.Map(nights.ObservationsOf(e.Results), func(o nights.Observation) nights.Identity { return o.Identity })
 	}
-	if e.Results.Repro != report.ReproCommand {
+	if e.Results.Repro != runreport.ReproCommand {
 		outcome.Repro = e.Results.Repro
 	}
 	at, _ := slices.BinarySearchFunc(t.NotValid, outcome, func(a, b seedOutcome) int { return cmp.Compare(a.Seed, b.Seed) })

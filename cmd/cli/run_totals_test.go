@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/series/pool"
 )
 
 func resultWith(seed uint64, exit int) pool.Result {

@@ -18,13 +18,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/browse"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/compare"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/compare"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/records"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -77,7 +78,7 @@ func (a *app) serve(ctx context.Context, dir string, port int, isPortRequired bo
 	}
 
 	address := "http://" + listener.Addr().String() + "/"
-	fmt.Fprintf(a.Stdout, "serving %s at %s (Ctrl-C stops)\n", report.Printable(dir), address)
+	fmt.Fprintf(a.Stdout, "serving %s at %s (Ctrl-C stops)\n", layout.Printable(dir), address)
 	a.openBrowser(address)
 
 	server := &http.Server{Handler: results, ReadHeaderTimeout: 10 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx }}
@@ -131,11 +132,11 @@ func (s storedRuns) RunPage(ctx context.Context, w io.Writer, folder store.Folde
 	if err != nil {
 		return err
 	}
-	in, err := report.Gather(res)
+	in, err := runreport.Gather(res)
 	if err != nil {
 		return err
 	}
-	return report.HTML(w, in)
+	return runreport.HTML(w, in)
 }
 
 func (s storedRuns) ComparisonPage(w io.Writer, file *comparefile.File) error {

@@ -12,23 +12,26 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/pool"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/debug/shrink"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/pool"
+	"github.com/capsize-dev/capsize/internal/series/records"
+	"github.com/capsize-dev/capsize/internal/series/runner"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 func (a *app) shrinkCommand() *cobra.Command {
@@ -147,7 +150,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 			return a.runner.Batch(ctx, runner.BatchOptions{Out: out, Jobs: jobs, Until: deadline}, next, done)
 		},
 		OnResume: func(runs int) {
-			fmt.Fprintf(a.Stderr, "resuming after %s recorded in %s\n", harness.Counted(runs, "run"), dir)
+			fmt.Fprintf(a.Stderr, "resuming after %s recorded in %s\n", prose.Counted(runs, "run"), dir)
 		},
 		OnTested: a.printCandidate,
 	})
@@ -164,7 +167,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 // sizeAsRun describes a run with the faults that were injected, and if they were paced, until the last one ended. Its plan allows for more.
 func sizeAsRun(v repro.KnownViolation) string {
 	p := v.Plan
-	injected := slices.DeleteFunc(slices.Clone(v.Results.Faults), func(f harness.FaultResult) bool { return f.EndMS == nil && !f.TookEffect })
+	injected := slices.DeleteFunc(slices.Clone(v.Results.Faults), func(f record.FaultResult) bool { return f.EndMS == nil && !f.TookEffect })
 	p.Schedule = p.Schedule[:min(len(p.Schedule), len(injected))]
 	if len(p.Schedule) > 0 && p.Schedule[0].Paced {
 		last := injected[len(injected)-1]
@@ -202,7 +205,7 @@ func (o shrinkOutcome) present(ctx context.Context) error {
 	}
 
 	if o.Rate.Hits == 0 && o.RunsLeft > 0 {
-		fmt.Fprintf(o.app.Stdout, "? the budget ran out after %s, before any plan had shown the %s\n", harness.Counted(o.Runs, "run"), o.anomaly())
+		fmt.Fprintf(o.app.Stdout, "? the budget ran out after %s, before any plan had shown the %s\n", prose.Counted(o.Runs, "run"), o.anomaly())
 		o.printBudget(o.app.Stdout)
 		return nil
 	}
@@ -224,11 +227,11 @@ func (o shrinkOutcome) printBudget(w io.Writer) {
 		perRun = o.original.Plan.TimeLimit
 	}
 	needed := roundedBudget(perRun * time.Duration(o.RunsLeft))
-	fmt.Fprintf(w, "  needs   about %s for %s of %s each:\n", plans.Short(needed), harness.Counted(o.RunsLeft, "more run"), harness.HowLong(perRun))
+	fmt.Fprintf(w, "  needs   about %s for %s of %s each:\n", plans.Short(needed), prose.Counted(o.RunsLeft, "more run"), prose.HowLong(perRun))
 	fmt.Fprintf(w, "          %s\n", o.resume.With("budget", plans.Short(needed)).Typed())
 }
 
-func (o shrinkOutcome) anomaly() string { return report.Printable(o.original.Anomaly()) }
+func (o shrinkOutcome) anomaly() string { return layout.Printable(o.original.Anomaly()) }
 
 // save adds the plan, the counterexample and new reports to the run directory of the smallest plan.
 func (o shrinkOutcome) save(ctx context.Context) error {
@@ -257,7 +260,7 @@ func (o shrinkOutcome) save(ctx context.Context) error {
 	})
 
 	// The commands in the reports name the run directory, which has moved.
-	o.app.Warn(report.Write(res))
+	o.app.Warn(runreport.Write(res))
 	return err
 }
 
@@ -282,7 +285,7 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	o.printFaults(w)
 	o.printSites(w)
 	fmt.Fprintf(w, "  before  %s\n", o.before)
-	fmt.Fprintf(w, "  took    %s in %s; %s\n", harness.Counted(o.Runs, "run"), harness.HowLong(o.took), status)
+	fmt.Fprintf(w, "  took    %s in %s; %s\n", prose.Counted(o.Runs, "run"), prose.HowLong(o.took), status)
 	if o.RunsLeft > 0 {
 		o.printBudget(w)
 	}
@@ -299,12 +302,12 @@ func (o shrinkOutcome) printFaults(w io.Writer) {
 	}
 	label := "faults"
 	for _, line := range o.Plan.Schedule {
-		start := "at " + harness.At(line.At)
+		start := "at " + prose.At(line.At)
 		if line.When != "" {
 			start = "when " + line.When
 		}
-		text := fmt.Sprintf("%s for %s, %s", faultname.WithoutSites(line.Fault), harness.HowLong(line.For), start)
-		fmt.Fprintf(w, "  %-7s %s\n", label, report.Printable(text))
+		text := fmt.Sprintf("%s for %s, %s", faultname.WithoutSites(line.Fault), prose.HowLong(line.For), start)
+		fmt.Fprintf(w, "  %-7s %s\n", label, layout.Printable(text))
 		label = ""
 	}
 }
@@ -314,13 +317,13 @@ func (o shrinkOutcome) printFaults(w io.Writer) {
 func (o shrinkOutcome) printSites(w io.Writer) {
 	label := "sites"
 	for _, site := range o.Sites {
-		fmt.Fprintf(w, "  %-7s %s\n", label, report.Printable(site.Name+" ("+strings.Join(site.Faults, ", ")+")"))
+		fmt.Fprintf(w, "  %-7s %s\n", label, layout.Printable(site.Name+" ("+strings.Join(site.Faults, ", ")+")"))
 		label = ""
 
 		if site.RunsWithout == 0 {
 			continue
 		}
-		evidence := "the violation did not recur in " + harness.Counted(site.RunsWithout, "run") + " without it"
+		evidence := "the violation did not recur in " + prose.Counted(site.RunsWithout, "run") + " without it"
 		if o.Minimal {
 			evidence = "needed: " + evidence
 		}

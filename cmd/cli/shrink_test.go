@@ -9,14 +9,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/shrink"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/debug/shrink"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -24,7 +25,7 @@ import (
 func violated(id string) harness.Results {
 	return harness.Results{Schema: harness.ResultsSchema, Run: id, Verdict: harness.Invalid,
 		Findings: []harness.Finding{{Name: "stale read", Guarantee: harness.Linearizable,
-			Ops: []harness.OpResult{{Outcome: history.OK, CallMS: 13_000}}}}}
+			Ops: []record.OpResult{{Outcome: history.OK, CallMS: 13_000}}}}}
 }
 
 // recorded is a run of 30 s with five faults.
@@ -46,7 +47,7 @@ func shrunk(t *testing.T, stdout io.Writer) shrinkOutcome {
 		t.Fatal(err)
 	}
 	res := violated(folder.ID())
-	info := harness.RunInfo{Schema: harness.RunSchema, ID: folder.ID()}
+	info := harness.RunInfo{Schema: record.RunSchema, ID: folder.ID()}
 	if err := errors.Join(folder.WriteJSON(store.RunFile, info), res.Save(folder)); err != nil {
 		t.Fatal(err)
 	}

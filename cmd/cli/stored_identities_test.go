@@ -8,10 +8,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
 )
 
 func nightIn(t *testing.T, dir string) (night nights.Night) {

@@ -14,19 +14,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightly"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/debug/depends"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
+	"github.com/capsize-dev/capsize/internal/series/records"
+	"github.com/capsize-dev/capsize/internal/series/trust"
+	"github.com/capsize-dev/capsize/internal/simulation/depends"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -261,7 +262,7 @@ func TestStoredNights(t *testing.T) {
 
 		// serve shows the stored night itself.
 		var page strings.Builder
-		if err := report.NightHTML(&page, before); err != nil || !strings.Contains(page.String(), before.Headline) {
+		if err := seriesreport.NightHTML(&page, before); err != nil || !strings.Contains(page.String(), before.Headline) {
 			t.Errorf("%s: the page lacks the headline: %v", dir, err)
 		}
 		for _, f := range before.New {
@@ -329,7 +330,7 @@ func TestStoredComparisons(t *testing.T) {
 		decodesWhole[comparefile.File](t, path)
 
 		printed, exit := command(t, "compare", path, "--json", "--page", filepath.Join(t.TempDir(), "compare.html"))
-		var all report.Comparison
+		var all comparereport.Comparison
 		if err := json.Unmarshal([]byte(printed), &all); err != nil {
 			t.Fatalf("%s: %v:\n%s", path, err, printed)
 		}

@@ -17,14 +17,17 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/checkers/linearizable"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/records"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/nights"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/records"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // TestWhatIsReleasedIsStillThere compares what people type, and what their programs read, with the list of the release.
@@ -35,7 +38,7 @@ func TestWhatIsReleasedIsStillThere(t *testing.T) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	lines := slices.Concat(commandLines(root), a.wordLines(), exitLines(),
-		keysOf("run.json "+harness.RunSchema, reflect.TypeFor[harness.RunInfo]()),
+		keysOf("run.json "+record.RunSchema, reflect.TypeFor[harness.RunInfo]()),
 		keysOf("results.json "+harness.ResultsSchema, reflect.TypeFor[harness.Results]()),
 		keysOf("faults.jsonl", reflect.TypeFor[history.Strike]()),
 		keysOf("events.jsonl", reflect.TypeFor[harness.Event]()),
@@ -56,7 +59,7 @@ func commandLines(c *cobra.Command) []string {
 	var lines []string
 	for n := range 4 {
 		if c.ValidateArgs(slices.Repeat([]string{"x"}, n)) == nil {
-			lines = append(lines, fmt.Sprintf("command %s takes %s", name, harness.Counted(n, "argument")))
+			lines = append(lines, fmt.Sprintf("command %s takes %s", name, prose.Counted(n, "argument")))
 		}
 	}
 	for _, alias := range c.Aliases {
@@ -118,7 +121,7 @@ func (a *app) wordLines() []string {
 	}
 	add("model", a.records.ModelNames()...)
 	add("model", slices.Collect(maps.Keys(records.Levels))...)
-	for _, g := range append(harness.Guarantees(), harness.Nothing) {
+	for _, g := range append(consistency.Guarantees(), harness.Nothing) {
 		add("guarantee", string(g))
 	}
 	add("format to read", append(formatNames(), "elle")...)
@@ -140,7 +143,7 @@ func exitLines() []string {
 		"allowed, and the rest was needed": {Verdict: harness.Allowed, Require: harness.Needs{P99: time.Second}},
 		"interrupted":                      {Interrupted: true},
 	} {
-		lines = append(lines, fmt.Sprintf("exit code %d: %s", report.OutcomeOf(res).Exit, what))
+		lines = append(lines, fmt.Sprintf("exit code %d: %s", layout.OutcomeOf(res).Exit, what))
 	}
 	return lines
 }

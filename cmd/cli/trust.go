@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 )
 
 func (a *app) trustCommand() *cobra.Command {
@@ -61,25 +61,25 @@ func (a *app) trustPlan(path string) error {
 		}
 	}
 	if len(tests) == 0 {
-		fmt.Fprintln(a.Stdout, report.Printable(path+" has no commands, so it needs no trust"))
+		fmt.Fprintln(a.Stdout, layout.Printable(path+" has no commands, so it needs no trust"))
 		return nil
 	}
 
 	if err := trust.Set(path, tests...); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.Stdout, report.Printable("trusted "+path+" in this directory, with these commands:"+strings.Join(shown, "\n")))
+	fmt.Fprintln(a.Stdout, layout.Printable("trusted "+path+" in this directory, with these commands:"+strings.Join(shown, "\n")))
 	return nil
 }
 
 func (a *app) revokeTrust(path string) error {
 	if record, err := trust.Open(); err == nil && !record.Has(path) {
-		fmt.Fprintln(a.Stdout, report.Printable(path+" was not trusted in this directory"))
+		fmt.Fprintln(a.Stdout, layout.Printable(path+" was not trusted in this directory"))
 		return nil
 	}
 	if err := trust.Set(path); err != nil {
 		return err
 	}
-	fmt.Fprintln(a.Stdout, report.Printable(path+" is no longer trusted"))
+	fmt.Fprintln(a.Stdout, layout.Printable(path+" is no longer trusted"))
 	return nil
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
 )
 
 // helpWidth is the width of the help in columns. It does not depend on the terminal, so that quotes of it look the
@@ -39,9 +39,9 @@ func formatHelp(root *cobra.Command) {
 	root.SetUsageTemplate("{{capsizeUsage .}}\n")
 
 	for _, c := range append(root.Commands(), root) {
-		c.Long = folded(report.Advice(c.Long), helpWidth)
-		c.Example = report.Advice(c.Example)
-		c.LocalFlags().VisitAll(func(f *pflag.Flag) { f.Usage = report.Advice(f.Usage) })
+		c.Long = folded(layout.Advice(c.Long), helpWidth)
+		c.Example = layout.Advice(c.Example)
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) { f.Usage = layout.Advice(f.Usage) })
 	}
 }
 
@@ -62,7 +62,7 @@ func usageOf(c *cobra.Command) string {
 		sections = append(sections, "Flags:\n"+flags)
 	}
 	if topics := topicsOf(c); len(topics) > 0 {
-		sections = append(sections, report.Advice(`More flags, in "capsize help TOPIC":`)+"\n"+topicList(topics))
+		sections = append(sections, layout.Advice(`More flags, in "capsize help TOPIC":`)+"\n"+topicList(topics))
 	}
 	return strings.Join(sections, "\n\n")
 }
@@ -73,7 +73,7 @@ func overview(root *cobra.Command) string {
 	for _, group := range mainCommands {
 		sections = append(sections, commandList(root, group))
 	}
-	more := report.Advice("For check, doctor, ls and the other commands: capsize help commands\n" +
+	more := layout.Advice("For check, doctor, ls and the other commands: capsize help commands\n" +
 		"For details: capsize help COMMAND, or one of these topics:")
 	return strings.Join(append(sections, more+"\n  "+strings.Join(topicNames(), "  ")), "\n\n")
 }

@@ -9,15 +9,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const whyHelp = `why finds the cause of the violation in a run's headline. It says what had
@@ -117,7 +117,7 @@ func (a *app) why(ctx context.Context, ref string, o output, request investigate
 		a.exit = ExitUnknown
 	}
 	if resultsErr == nil {
-		resultsErr = report.Write(res)
+		resultsErr = runreport.Write(res)
 	}
 	a.Warn(resultsErr)
 
@@ -171,6 +171,6 @@ func printNeededBudget(w io.Writer, e *why.Explanation, again cmdline.Command, r
 	if request.Violation != "" {
 		again = again.With("violation", request.Violation)
 	}
-	fmt.Fprintf(w, "  needs     about %s for %s:\n", plans.Short(needed), harness.Counted(replays, "replay"))
+	fmt.Fprintf(w, "  needs     about %s for %s:\n", plans.Short(needed), prose.Counted(replays, "replay"))
 	fmt.Fprintf(w, "            %s\n", again.With("budget", plans.Short(needed)).Typed())
 }

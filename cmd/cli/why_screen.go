@@ -7,13 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/repro"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/debug/repro"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
@@ -41,16 +42,16 @@ func (s *whyScreen) beginning(f harness.Finding, at time.Duration, res harness.R
 		return
 	}
 	s.hasBegun = true
-	headline := f.Name + " at " + harness.At(at)
-	if example := report.Example(res, f); !strings.EqualFold(example, f.Name) {
+	headline := f.Name + " at " + prose.At(at)
+	if example := runreport.Example(res, f); !strings.EqualFold(example, f.Name) {
 		headline += ": " + example
 	}
 	fmt.Fprintln(s.w, console.Hanging("✗ ", console.OneLine(headline), console.Width(s.w)))
 	fmt.Fprintln(s.w)
 
 	res.Findings = []harness.Finding{f}
-	in, _ := report.Gather(res) // without the run's files, there are no changes
-	for _, change := range report.Changes(in) {
+	in, _ := runreport.Gather(res) // without the run's files, there are no changes
+	for _, change := range runreport.ChangesOf(in) {
 		s.row(change.Service, change.Clause)
 		if change.Quote != "" {
 			s.row("", change.Quote)
@@ -92,11 +93,11 @@ func (s *whyScreen) ending(e *why.Explanation, run repro.SimulatedRun) {
 	}
 	switch {
 	case e.Futures == 0:
-		s.row("evidence", harness.Counted(e.Diagram.Recorded, "message")+" in a replay with an identical history; no futures were run")
+		s.row("evidence", prose.Counted(e.Diagram.Recorded, "message")+" in a replay with an identical history; no futures were run")
 	case e.Incomplete:
-		s.row("evidence", "incomplete: interrupted, or stopped by --budget, after "+harness.Counted(e.Replays, "replay"))
+		s.row("evidence", "incomplete: interrupted, or stopped by --budget, after "+prose.Counted(e.Replays, "replay"))
 	case s.isFull:
-		s.row("evidence", harness.Counted(e.Replays, "replay")+". "+why.Legend)
+		s.row("evidence", prose.Counted(e.Replays, "replay")+". "+why.Legend)
 	}
 
 	page := shell.Path(run.Folder.Path(store.ReportFile))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
 )
 
 // Validity is the outcome of a check or of a run. The zero value is Unknown, so that a verdict that was never set
@@ -214,29 +214,6 @@ func TellFound(ctx context.Context) {
 	}
 }
 
-// WithProgress sets [CheckOptions].Progress.
-//
-// Deprecated: use [CheckOptions].
-func WithProgress(ctx context.Context, progress func(done, total int)) context.Context {
-	o := CheckOptionsOf(ctx)
-	o.Progress = progress
-	return o.With(ctx)
-}
-
-// WithBudget sets [CheckOptions].Budget.
-//
-// Deprecated: use [CheckOptions].
-func WithBudget(ctx context.Context, budget Budget) context.Context {
-	o := CheckOptionsOf(ctx)
-	o.Budget = budget
-	return o.With(ctx)
-}
-
-// BudgetOf returns [CheckOptions].Budget.
-//
-// Deprecated: use [CheckOptionsOf].
-func BudgetOf(ctx context.Context) Budget { return CheckOptionsOf(ctx).Budget }
-
 // WithVerdictOnly sets [CheckOptions].VerdictOnly.
 //
 // Deprecated: use [CheckOptions].
@@ -245,11 +222,6 @@ func WithVerdictOnly(ctx context.Context) context.Context {
 	o.VerdictOnly = true
 	return o.With(ctx)
 }
-
-// VerdictOnly returns [CheckOptions].VerdictOnly.
-//
-// Deprecated: use [CheckOptionsOf].
-func VerdictOnly(ctx context.Context) bool { return CheckOptionsOf(ctx).VerdictOnly }
 
 // Causality returns the checker of [Causal] for the plain reads and writes of another checker, or nil. A checker offers
 // one with a method Causality() Checker. Checkers of transactions need none, because Causal is one of their levels.

@@ -2,7 +2,7 @@ package consistency
 
 import (
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/checking"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
 )
 
 // Ledger is a checker's record of the responses that it used. A response is an operation that succeeded, or whose condition failed.

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/checking"
-	"github.com/capsize-dev/capsize/harness/internal/contain"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
+	"github.com/capsize-dev/capsize/internal/contract/contain"
 )
 
 // Power says which share of violations a checker would have noticed in a history, by their kind. It is empty if every
@@ -26,17 +26,6 @@ type Power struct {
 
 // How many violations are planted of each kind, how often that may be impossible, and how many operations are drawn.
 const mostPlanted, mostImpossible, mostDrawn = 100, 1000, 20_000
-
-// PowerOf checks a history and returns its power.
-//
-// Deprecated: use [Verdict.Power], which needs no second check. The last argument has no effect.
-func PowerOf(ctx context.Context, h history.History, checker Checker, _ bool) Power {
-	verdict, err := checker.Check(WithVerdictOnly(ctx), h)
-	if err != nil {
-		return Power{}
-	}
-	return verdict.Power(ctx, h)
-}
 
 // Power plants violations into copies of the history that the verdict is about, one at a time, and counts how many of
 // them the checker notices. The same history gets the same power.

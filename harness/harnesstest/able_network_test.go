@@ -6,7 +6,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
 )
 
 func (c *ableCluster) CanDisconnect() error { return nil }
@@ -25,7 +24,7 @@ func (c *ableCluster) Disconnect(ctx context.Context, node string, _ disconnect.
 	return stop, c.Shape(ctx, links, harness.Shaping{Reset: true})
 }
 
-func (n *ableNode) Mover() (relocation.Mover, error) { return n, nil }
+func (n *ableNode) Mover() (harness.NodeMover, error) { return n, nil }
 
 func (n *ableNode) Depart(context.Context) error {
 	n.moves.Add(1)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
-	"github.com/capsize-dev/capsize/internal/deploy/buildscript"
+	"github.com/capsize-dev/capsize/internal/host/buildscript"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
 
 // RunPlan runs a plan as [Run] runs a test. The plan is the name of a file, such as the repro.yaml of a run, or its

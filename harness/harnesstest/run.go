@@ -15,9 +15,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -52,7 +53,7 @@ func runResolved(t testing.TB, p plans.Plan, test harness.Test) harness.Results 
 	complete(t, &test, &red)
 	results, err := harness.Run(t.Context(), test)
 	if results.Dir != "" {
-		logReportError(t, report.Write(results))
+		logReportError(t, runreport.Write(results))
 	}
 	tell(t, test, results, err, &red)
 	return results
@@ -112,9 +113,9 @@ func tell(t testing.TB, test harness.Test, results harness.Results, err error, r
 
 // violation returns what the command line prints of a run with a violation.
 func violation(results harness.Results) string {
-	in, _ := report.Gather(results) // what is missing was logged
+	in, _ := runreport.Gather(results) // what is missing was logged
 	var text strings.Builder
-	_ = report.Text(&text, in, report.TextOptions{Width: 100, Page: filepath.Join(results.Dir, store.ReportFile)})
+	_ = runreport.Text(&text, in, layout.TextOptions{Width: 100, Page: filepath.Join(results.Dir, store.ReportFile)})
 	return "\n" + text.String()
 }
 

@@ -12,10 +12,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/debug/investigate"
-	"github.com/capsize-dev/capsize/internal/deploy/compose"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -75,14 +76,14 @@ func (s search) run(t testing.TB, test harness.Test) harness.Results {
 const maxFailedStarts = 3
 
 // isOver reports whether a search has found something, or cannot run at all. A single failed run must not hide what later seeds show.
-func isOver(all *report.Runs) bool {
+func isOver(all *seriesreport.Runs) bool {
 	found := all.Count(exitcode.Violation) + all.Count(exitcode.Allowed) + all.Count(exitcode.TooSlow)
 	completed := all.Count(exitcode.Valid) + all.Count(exitcode.Unknown)
 	return found > 0 || completed == 0 && all.Count(exitcode.Environment) >= maxFailedStarts
 }
 
 // find returns the runs, and the test of the run that says most about the system.
-func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, *report.Runs) {
+func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, *seriesreport.Runs) {
 	t.Helper()
 	test.Runtime = harness.VirtualRuntime
 	s.recordVirtual(t, test)
@@ -107,7 +108,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 
 	var lock sync.Mutex
 	var workers sync.WaitGroup
-	began, all := time.Now(), report.Runs{Virtual: true}
+	began, all := time.Now(), seriesreport.Runs{Virtual: true}
 	more := func() bool {
 		return all.Wanted < max(s.seeds, 1) && !isOver(&all) && (s.within == 0 || time.Since(began) < s.within || all.Wanted == 0)
 	}
@@ -124,7 +125,7 @@ func (s search) find(t testing.TB, test harness.Test, red *bool) (harness.Test, 
 					results.Verdict = harness.Error
 				}
 				lock.Lock()
-				needless := all.Add(report.Run{Seed: one.Seed, Results: results, Exit: report.OutcomeOf(results).Exit, Err: err})
+				needless := all.Add(seriesreport.Run{Seed: one.Seed, Results: results, Exit: layout.OutcomeOf(results).Exit, Err: err})
 				_ = os.RemoveAll(needless.Results.Dir)
 			}
 		})

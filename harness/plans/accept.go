@@ -5,9 +5,9 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
-	"github.com/capsize-dev/capsize/internal/series/faultset"
+	"github.com/capsize-dev/capsize/internal/contract/faultset"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 )
 
 const acceptExample = "accept: {lost write: see issue 12}"

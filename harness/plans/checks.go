@@ -10,10 +10,10 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 )
 
 // Check is a rule of an application, which becomes a [harness.Invariant].
@@ -103,7 +103,7 @@ func (f planFile) checkText(name string, value *yaml.Node) (string, error) {
 		return "", f.errorf(value, "the check %q is a request, but must be a SQL query or a command", name).
 			Try("use a program of the service's image, such as curl --fail")
 	case len(word) > 1 && word == strings.ToUpper(word) && !invariant.IsQuery(text):
-		return "", f.errorf(value, "the check %q begins with %s, so it is not a query%s", name, word, harness.DidYouMean(word, invariant.QueryWords)).
+		return "", f.errorf(value, "the check %q begins with %s, so it is not a query%s", name, word, prose.DidYouMean(word, invariant.QueryWords)).
 			Try("begin a query with SELECT or WITH; if " + word + " is a program, write its path")
 	}
 	return text, nil
@@ -134,7 +134,7 @@ func (p Plan) validateChecks() error {
 				Try("start that service, or remove the check")
 		default:
 			return p.refuseCheck(check, "the check %q has an %v", check.Name,
-				harness.NoSuch("unknown service", check.Service, loaded.Project.ServiceNames()))
+				prose.NoSuch("unknown service", check.Service, loaded.Project.ServiceNames()))
 		}
 	}
 	return nil

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // usualConcurrency returns the concurrency of a plan that names none: the usual one, or more if the workload needs that.

@@ -7,8 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/internal/environ"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
@@ -106,7 +105,7 @@ func (c Parts) environ(p Plan) ([]string, error) {
 			variables[i] = withPlaceholder(name)
 		}
 	}
-	all, err := environ.Normalize(variables)
+	all, err := envfile.NormalizeList(variables)
 	if err != nil {
 		return nil, advice.Refuse("%w", err)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/capsize-dev/capsize/internal/compose"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/deploy/compose"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 )

@@ -7,13 +7,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
 func TestASavedPlanLeavesOutWhatItsRunDid(t *testing.T) {
 	folder := store.Folder{Dir: t.TempDir()}
-	if err := folder.WriteJSON(store.RunFile, harness.RunInfo{LeftOut: harness.Omissions{{F: "cas"}}}); err != nil {
+	if err := folder.WriteJSON(store.RunFile, harness.RunInfo{LeftOut: record.Omissions{{F: "cas"}}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, noContract := range []bool{false, true} {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -16,7 +17,7 @@ func TestShrinkingStartsWithTheEventsThatOccurred(t *testing.T) {
 	p := Plan{Runtime: harness.VirtualRuntime, TimeLimit: 20 * time.Second, Nodes: 3, Concurrency: "3", Schedule: []nemesis.Line{
 		line(5, "0s after node logs a rare line"), line(7, "0s after node renames"), line(9, "0s after node reaches a rare site"),
 	}}
-	res := harness.Results{Findings: []harness.Finding{{}}, Faults: []harness.FaultResult{
+	res := harness.Results{Findings: []harness.Finding{{}}, Faults: []record.FaultResult{
 		{ID: 0, Fault: "kill:one", State: "healed", StartMS: 1000, Event: "n2 logs sending snapshot"},
 		{ID: 1, Fault: "kill:one", State: "healed", StartMS: 3000, Event: "n1 renames 17.tmp to 17.snap"},
 		{ID: 2, Fault: "kill:one", State: "healed", StartMS: 12000},

@@ -14,17 +14,19 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/internal/host/inputfile"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/internal/text/runtimename"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -34,7 +36,7 @@ func IsFile(word string) bool {
 	if ext != ".yaml" && ext != ".yml" && ext != ".json" {
 		return false
 	}
-	if len(harness.OptionsIn(word)) == 0 {
+	if len(record.OptionsIn(word)) == 0 {
 		return true
 	}
 	_, err := os.Stat(word) // otherwise the extension is the end of an option's value
@@ -307,7 +309,7 @@ func (f planFile) single(p *Plan, key plankey.Key, name, value *yaml.Node) error
 	p.Given[key.Name] = true
 	p.Runtime = runtimename.Stored(p.Runtime)
 
-	if _, err := harness.ParseRegions(p.Regions); err != nil && key.Name == "regions" {
+	if _, err := record.ParseRegions(p.Regions); err != nil && key.Name == "regions" {
 		return f.errorf(value, "%v", err).Try("regions: " + exampleRegions)
 	}
 	if p.Expect != "" && p.Expect != "violation" {
@@ -325,7 +327,7 @@ func (f planFile) items(key plankey.Key, value *yaml.Node) ([]string, error) {
 	case "env":
 		check = func(text string) error { _, err := harness.Environ([]string{text}); return err }
 	case "require":
-		check = func(text string) error { _, err := harness.ParseNeeds(text); return err }
+		check = func(text string) error { _, err := record.ParseNeeds(text); return err }
 	}
 
 	if key.Separator != "" && yamlfile.IsNull(value) {
@@ -342,12 +344,12 @@ func (f planFile) unknownKey(key *yaml.Node, known []string) advice.Error {
 	if isOption(key.Value) { // YAML has split {target: NAME,OPTION=VALUE} at the comma
 		return f.errorf(key, "%s is an option, not a key", key.Value).Try(`quote the target's full name: target: "NAME,` + key.Value + `"`)
 	}
-	return f.errorf(key, "unknown key %q%s", key.Value, harness.DidYouMean(key.Value, known))
+	return f.errorf(key, "unknown key %q%s", key.Value, prose.DidYouMean(key.Value, known))
 }
 
 // isOption reports whether a word has the form NAME=VALUE of an option.
 func isOption(word string) bool {
-	_, err := harness.ParseOptions([]string{word})
+	_, err := record.ParseOptions([]string{word})
 	return err == nil
 }
 
@@ -398,7 +400,7 @@ func (f planFile) options(value *yaml.Node) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := harness.ParseOptions(pairs); err != nil {
+	if _, err := record.ParseOptions(pairs); err != nil {
 		return nil, f.errorf(value, "%v", err)
 	}
 	return pairs, nil

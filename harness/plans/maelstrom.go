@@ -3,7 +3,7 @@ package plans
 import (
 	"cmp"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // workloadAliases has the workloads that Maelstrom knows by another name.

@@ -10,9 +10,10 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/compose"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
+	"github.com/capsize-dev/capsize/internal/compose"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -67,7 +68,7 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 		}
 		files = append(files, m)
 		if tests += m.combinations(); tests > maxTests {
-			return nil, advice.Refuse("%s: too many tests (%s, but the limit is %s)", path, testCount(tests), harness.Number(maxTests)).
+			return nil, advice.Refuse("%s: too many tests (%s, but the limit is %s)", path, testCount(tests), prose.Number(maxTests)).
 				Try("shorten the lists: each combination of target, workload, faults and settings is a test")
 		}
 	}
@@ -94,7 +95,7 @@ func testCount(tests float64) string {
 	if tests > math.MaxInt32 {
 		return fmt.Sprintf("%.3g", tests)
 	}
-	return harness.Number(int(tests))
+	return prose.Number(int(tests))
 }
 
 // parseMany parses one plan for many runs.
@@ -158,8 +159,8 @@ func (f planFile) settings(list *yaml.Node) ([]Plan, error) {
 		return nil, f.errorf(list, "expected a list, such as %s", example)
 	}
 	if len(list.Content) > maxTests { // each one becomes a Plan, which is far larger than its text
-		return nil, f.errorf(list, "too many settings (%s, but the limit is %s tests)", harness.Number(len(list.Content)),
-			harness.Number(maxTests))
+		return nil, f.errorf(list, "too many settings (%s, but the limit is %s tests)", prose.Number(len(list.Content)),
+			prose.Number(maxTests))
 	}
 
 	var all []Plan

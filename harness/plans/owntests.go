@@ -11,8 +11,8 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
-	"github.com/capsize-dev/capsize/internal/deploy/yamlfile"
 	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 )
 
 // TestCommand is one of a Compose project's own tests, in one service.

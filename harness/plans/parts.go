@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -53,7 +55,7 @@ func (c Parts) Target(name string) (harness.Target, error) { return c.targetWith
 
 // targetWith returns the target with a full name and further options, which replace those in the name.
 func (c Parts) targetWith(fullName string, more []string) (harness.Target, error) {
-	name, pairs := harness.SplitOptions(fullName)
+	name, pairs := record.SplitOptions(fullName)
 	if slices.ContainsFunc(c.Targets, func(t harness.Target) bool { return t.Name() == fullName }) {
 		name, pairs = fullName, nil // the name of a user's own target may contain commas
 	}
@@ -62,10 +64,10 @@ func (c Parts) targetWith(fullName string, more []string) (harness.Target, error
 		return target, err
 	}
 
-	if _, err := harness.ParseOptions(pairs); err != nil {
+	if _, err := record.ParseOptions(pairs); err != nil {
 		return nil, advice.Refuse("%s: %w", name, err).Try("write " + name + ",NAME=VALUE,NAME=VALUE, and double any comma in a value")
 	}
-	options, err := harness.ParseOptions(slices.Concat(pairs, more))
+	options, err := record.ParseOptions(slices.Concat(pairs, more))
 	if err != nil {
 		return nil, advice.Refuse("%w", err)
 	}
@@ -78,7 +80,7 @@ func (c Parts) targetWith(fullName string, more []string) (harness.Target, error
 
 // targetAtVersion returns the target for NAME or NAME@VERSION.
 func (c Parts) targetAtVersion(name string) (harness.Target, error) {
-	target, err := harness.Find("target", name, c.Targets, harness.Target.Name)
+	target, err := prose.Find("target", name, c.Targets, harness.Target.Name)
 	if err != nil && isOption(name) { // most likely YAML has split [NAME,OPTION=VALUE] at the comma
 		return nil, advice.Refuse("%s is an option, not a target", name).
 			Try(`write it after a target's name and a comma; in a YAML list, quote the full name: ["NAME,` + name + `"]`)
@@ -142,7 +144,7 @@ func (c Parts) Workload(name string) (harness.Workload, error) {
 	if !slices.ContainsFunc(c.Workloads, func(w harness.Workload) bool { return w.Name == name }) {
 		name = cmp.Or(workloadAliases[name], name)
 	}
-	workload, err := harness.Find("workload", name, c.Workloads, func(w harness.Workload) string { return w.Name })
+	workload, err := prose.Find("workload", name, c.Workloads, func(w harness.Workload) string { return w.Name })
 	return workload, refused(err, "workloads")
 }
 

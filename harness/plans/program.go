@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
 
 // pinnedTo returns the plan with the programs that recorded the run in a folder: the exact versions of published servers and, in
@@ -42,8 +43,8 @@ func (p Plan) WithVersionsOf(servers harness.Servers) Plan {
 
 func (p Plan) withVersionsOf(servers harness.Servers, role string) Plan {
 	p.Run = withSource(p.Run, servers[role].Source)
-	p.Client = withSource(p.Client, servers[harness.BuiltClient(role)].Source)
-	return p.withExactUpgrade(servers[role], servers[harness.UpgradedServer(role)])
+	p.Client = withSource(p.Client, servers[record.BuiltClient(role)].Source)
+	return p.withExactUpgrade(servers[role], servers[record.UpgradedServer(role)])
 }
 
 // withSource replaces the package of a "go run" command with source, if that is PACKAGE@VERSION.
@@ -111,9 +112,9 @@ func (p Plan) CheckProgram(servers harness.Servers) error {
 	switch {
 	case len(changed) == 0:
 		return errors.New("the server has changed since the run was recorded")
-	case strings.HasSuffix(changed[0], harness.BuiltClient("")):
+	case strings.HasSuffix(changed[0], record.BuiltClient("")):
 		return errors.New("the client has changed since the run was recorded")
-	case changed[0] == harness.UpgradedServer(""):
+	case changed[0] == record.UpgradedServer(""):
 		return errors.New("the server's new version has changed since the run was recorded")
 	case len(changed) == 1:
 		return fmt.Errorf("the server of the role %s has changed since the run was recorded", changed[0])

@@ -6,8 +6,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
 
 func TestASavedPlanPinsTheServer(t *testing.T) {
@@ -80,7 +81,7 @@ func TestASavedPlanPinsTheServerOfEachRole(t *testing.T) {
 
 func TestASimulatedRunSavesThePlanThatItWasGiven(t *testing.T) {
 	folder := store.Folder{Dir: t.TempDir()}
-	if err := folder.WriteJSON(store.RunFile, harness.RunInfo{LeftOut: harness.Omissions{{F: "cas"}}}); err != nil {
+	if err := folder.WriteJSON(store.RunFile, harness.RunInfo{LeftOut: record.Omissions{{F: "cas"}}}); err != nil {
 		t.Fatal(err)
 	}
 

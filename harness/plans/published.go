@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
 )
 
 // PublishedTest says which test of a published bug a [Repeated] plan is.

@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/regions"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -16,13 +17,13 @@ const exampleRegions = "2+2+1:70ms"
 
 // regions returns the plan's regions, or none if they are invalid, which checkRegions reports.
 func (p Plan) regions() harness.Regions {
-	r, _ := harness.ParseRegions(p.Regions)
+	r, _ := record.ParseRegions(p.Regions)
 	return r
 }
 
 // checkRegions refuses a complete plan whose regions are invalid, or do not add up to its nodes.
 func (c Parts) checkRegions(p Plan, target harness.Target) error {
-	r, err := harness.ParseRegions(p.Regions)
+	r, err := record.ParseRegions(p.Regions)
 	if err != nil {
 		return advice.Refuse("%v", err).Tryf("%s", c.set("regions", exampleRegions))
 	}

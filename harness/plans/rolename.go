@@ -3,7 +3,7 @@ package plans
 import (
 	"regexp"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 )

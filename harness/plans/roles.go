@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Role is a group of nodes that run the same server.
@@ -90,7 +91,7 @@ func (p Plan) smallerRoles() []Smaller {
 		for _, n := range fewer(role.Plan.Nodes, p.fewestNodesOfRole(i)) {
 			q := p
 			q.Roles = p.Roles.withNodes(i, n)
-			all = append(all, Smaller{q, harness.Counted(n, role.Name+" node")})
+			all = append(all, Smaller{q, prose.Counted(n, role.Name+" node")})
 		}
 	}
 	return all

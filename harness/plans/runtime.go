@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
@@ -36,7 +37,7 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, runtimename.Simulation}
 	switch {
 	case !slices.Contains(all, runtime):
-		return advice.Refuse("unknown runtime %q%s", runtime, harness.DidYouMean(runtime, all)).
+		return advice.Refuse("unknown runtime %q%s", runtime, prose.DidYouMean(runtime, all)).
 			Tryf("%s", c.setRuntime(possible))
 	case len(harness.AboutOf(target).Upgrades) > 0:
 		return advice.Refuse("the %s runtime cannot run both versions of %s", runtime, target.Name()).Tryf("%s", c.setRuntime(possible))

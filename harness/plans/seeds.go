@@ -2,6 +2,7 @@ package plans
 
 import (
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -50,6 +51,6 @@ func (p Plan) leavesFaultsOpen(target harness.Target) bool {
 
 // constrainsFaults reports whether a plan says which faults it has or when, or requires a figure that depends on them.
 func (p Plan) constrainsFaults() bool {
-	need, _ := harness.ParseNeeds(p.Require) // the error is reported when the plan becomes a test
+	need, _ := record.ParseNeeds(p.Require) // the error is reported when the plan becomes a test
 	return p.saysFaults() || p.Interval+p.FaultDuration > 0 || need.Available > 0 || need.Recovery+need.P99 > 0
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -61,12 +62,12 @@ func TestEverySmallerPlanIsValid(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for range 100 {
 		p := randomPlan(rng)
-		wrong := harness.OpResult{CallMS: float64(randomDuration(rng).Milliseconds())}
+		wrong := record.OpResult{CallMS: float64(randomDuration(rng).Milliseconds())}
 		candidates := slices.Concat(
 			p.Smaller(),
 			p.Boldest(harness.Results{}),
 			p.Boldest(harness.Results{Findings: []harness.Finding{{Name: "crash"}}}),
-			p.Boldest(harness.Results{Findings: []harness.Finding{{Ops: []harness.OpResult{wrong}}}}),
+			p.Boldest(harness.Results{Findings: []harness.Finding{{Ops: []record.OpResult{wrong}}}}),
 		)
 
 		for steps := 0; len(candidates) > 0; steps++ {

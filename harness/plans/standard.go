@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -134,7 +135,7 @@ func (p Plan) withObservedTimes(res harness.Results) Plan {
 	var end time.Duration
 	for i := len(p.Schedule) - 1; i >= 0; i-- {
 		line := &p.Schedule[i]
-		healed := slices.IndexFunc(res.Faults, func(f harness.FaultResult) bool { return f.ID == i && f.EndMS != nil })
+		healed := slices.IndexFunc(res.Faults, func(f record.FaultResult) bool { return f.ID == i && f.EndMS != nil })
 		if line.Paced && healed < 0 {
 			p = p.withoutFault(i)
 			continue

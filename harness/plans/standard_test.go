@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/raft"
 	"github.com/capsize-dev/capsize/workloads"
@@ -50,7 +51,7 @@ func TestShrinkingBeginsWithTheTimesThatPacedFaultsHad(t *testing.T) {
 	const s = time.Second
 	paced := nemesis.Line{For: time.Minute, Fault: "kill:one", Paced: true}
 	p := plans.Plan{Nodes: 3, Concurrency: "3", TimeLimit: time.Hour, Schedule: []nemesis.Line{paced, paced, paced}}
-	res := harness.Results{Faults: []harness.FaultResult{{ID: 0, StartMS: 2000, EndMS: new(6000.0)}, {ID: 1, StartMS: 20_000, EndMS: new(25_000.0)}}}
+	res := harness.Results{Faults: []record.FaultResult{{ID: 0, StartMS: 2000, EndMS: new(6000.0)}, {ID: 1, StartMS: 20_000, EndMS: new(25_000.0)}}}
 
 	hasObservedTimes := func(smaller plans.Smaller) bool {
 		lines := smaller.Plan.Schedule
@@ -68,9 +69,9 @@ func TestAnApplicationIsShrunkFromItsInjectedFaultsAndKeepsItsBaseline(t *testin
 		p.Schedule = append(p.Schedule, nemesis.Line{For: time.Minute, Fault: fault, Paced: true})
 	}
 	res := harness.Results{
-		Spread:   &harness.FailureSpread{},
+		Spread:   &record.FailureSpread{},
 		Findings: []harness.Finding{{Name: "stalled work", At: 26 * s}},
-		Faults: []harness.FaultResult{
+		Faults: []record.FaultResult{
 			{ID: 0, StartMS: 5000, EndMS: new(17_000.0)}, {ID: 1, StartMS: 20_000, EndMS: new(25_000.0)},
 			{ID: 2, StartMS: 90_000, EndMS: new(95_000.0)}, {ID: 3},
 		},

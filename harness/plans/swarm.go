@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -25,7 +26,7 @@ func (c Parts) drawn(given Plan, target harness.Target, seed uint64) Plan {
 		return Plan{}
 	}
 
-	need, _ := harness.ParseNeeds(given.Require) // the error is reported when the plan becomes a test
+	need, _ := record.ParseNeeds(given.Require) // the error is reported when the plan becomes a test
 	test := harness.Test{Target: target, Seed: seed, Runtime: given.Runtime, Require: need}
 	if isServer { // whose faults depend on the size of the cluster
 		test.Nodes = max(given.Nodes, 0)
@@ -68,7 +69,7 @@ func (c Parts) decides(workload string, target harness.Target, need harness.Need
 // all other values.
 func (c Parts) withinReach(chosen, p Plan) Plan {
 	workload, err := c.Workload(p.workloadToRun())
-	tuning, tuningErr := harness.ParseTuning(cmp.Or(p.Tuning, "none"))
+	tuning, tuningErr := record.ParseTuning(cmp.Or(p.Tuning, "none"))
 	if err != nil || tuningErr != nil { // they are reported when the plan becomes a test
 		return chosen
 	}
@@ -100,7 +101,7 @@ func (c Parts) withDrawnData(chosen string, p Plan, target harness.Target) strin
 		delete(drawn, plankey.ValueSize)
 	}
 
-	tuning, _ := harness.ParseTuning(chosen) // it was formatted from a tuning
+	tuning, _ := record.ParseTuning(chosen) // it was formatted from a tuning
 	for _, name := range []string{plankey.OpsPerKey, plankey.ValueSize} {
 		if value, isDrawn := drawn[name]; isDrawn {
 			tuning[name] = value

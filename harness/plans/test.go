@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -59,7 +61,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 	if err != nil {
 		return harness.Test{}, err
 	}
-	tuning, err := harness.ParseTuning(cmp.Or(p.Tuning, "none"))
+	tuning, err := record.ParseTuning(cmp.Or(p.Tuning, "none"))
 	if err != nil {
 		return harness.Test{}, advice.Refuse("%s: %v", c.key("tuning"), err)
 	}
@@ -79,7 +81,7 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 
 // requirements parses the requirements of a plan, and refuses those that its run cannot check.
 func (c Parts) requirements(p Plan, workload harness.Workload, about harness.About) (harness.Needs, error) {
-	need, err := harness.ParseNeeds(p.Require)
+	need, err := record.ParseNeeds(p.Require)
 	if err == nil {
 		err = need.CheckNames(harness.RunInfo{Application: about.Application, Roles: about.Roles, Kinds: workload.Kinds})
 	}
@@ -124,8 +126,8 @@ func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 			err = planFile(p.File).locate(err)
 		}
 	case p.Interval > 0 && p.FaultDuration >= p.Interval:
-		return advice.Refuse("the fault duration (%s) must be shorter than the interval between faults (%s)", harness.HowLong(p.FaultDuration),
-			harness.HowLong(p.Interval)).Tryf("%s", c.set("interval", Short(2*p.FaultDuration)))
+		return advice.Refuse("the fault duration (%s) must be shorter than the interval between faults (%s)", prose.HowLong(p.FaultDuration),
+			prose.HowLong(p.Interval)).Tryf("%s", c.set("interval", Short(2*p.FaultDuration)))
 	case c.isStandard(p):
 		test.Nemesis = []harness.Nemesis{p.standardLane(*test)}
 	default:

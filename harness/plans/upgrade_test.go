@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -24,7 +25,7 @@ func TestRecordedPlansHaveExactUpgrades(t *testing.T) {
 		{"go run ./db", "go run example.com/db@latest -v", published, "go run example.com/db@v1.2.3 -v"},
 		{"go run ./db", "main", harness.Executable{Revision: "c0ffee"}, "c0ffee"},
 	} {
-		p := Plan{Run: strings.Fields(c.run), UpgradeTo: c.to}.WithVersionsOf(harness.Servers{harness.UpgradedServer(""): c.built})
+		p := Plan{Run: strings.Fields(c.run), UpgradeTo: c.to}.WithVersionsOf(harness.Servers{record.UpgradedServer(""): c.built})
 		if p.UpgradeTo != c.want {
 			t.Errorf("%+v: got %s", c, p.UpgradeTo)
 		}

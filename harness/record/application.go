@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/internal/impact"
-	"github.com/capsize-dev/capsize/harness/internal/recovery"
+	"github.com/capsize-dev/capsize/internal/judge/impact"
+	"github.com/capsize-dev/capsize/internal/judge/recovery"
 )
 
 // Application marks a target whose clients reach a service with dependencies, rather than a datastore. Its requests keep arriving while

@@ -6,8 +6,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/internal/checking"
-	"github.com/capsize-dev/capsize/harness/internal/millis"
+	"github.com/capsize-dev/capsize/internal/contract/checking"
+	"github.com/capsize-dev/capsize/internal/contract/latency"
 )
 
 // BugReference names the harness.KnownBug whose signature a finding matches.
@@ -56,7 +56,7 @@ var remarks = []EventKind{
 // processes, and pauses of capsize itself.
 func (f *Finding) AttachEvents(events []Event) {
 	for _, e := range events {
-		at := millis.Of(e.At)
+		at := latency.Millis(e.At)
 		isRemark := slices.Contains(remarks, e.Kind)
 		if !isRemark && len(f.Ops) > 0 && at >= f.Ops[0].CallMS-1000 && at <= f.end() {
 			f.Events = append(f.Events, e)
@@ -158,10 +158,10 @@ func (op OpResult) Endpoint() history.Endpoint {
 func OpResultOf(p history.Pair) OpResult {
 	op := OpResult{
 		Index: p.Index, Process: p.Process, Node: p.Node, F: p.F, Key: p.Key, Input: p.Input, Output: p.Output,
-		Outcome: p.Outcome, CallMS: millis.Of(p.Call), Revision: p.Revision, Error: p.Error, Access: p.Access(), Routed: p.Routed,
+		Outcome: p.Outcome, CallMS: latency.Millis(p.Call), Revision: p.Revision, Error: p.Error, Access: p.Access(), Routed: p.Routed,
 	}
 	if p.Returned() {
-		op.End, op.ReturnMS = p.End, new(millis.Of(p.Return))
+		op.End, op.ReturnMS = p.End, new(latency.Millis(p.Return))
 	}
 	return op
 }

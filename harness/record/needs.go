@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
-	"github.com/capsize-dev/capsize/harness/internal/impact"
+	"github.com/capsize-dev/capsize/internal/judge/impact"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 

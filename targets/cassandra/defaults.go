@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -16,13 +16,13 @@ import (
 // defaults are the settings of a user's ring that decide what its clients can lose, and when they cannot be served.
 type defaults struct {
 	nodes    int
-	settings harness.Options // empty if the server does not reveal them
+	settings record.Options // empty if the server does not reveal them
 	// The replication options of the tested keyspace, and of the one with the passwords. They are nil if that does not exist.
-	tested, logins harness.Options
+	tested, logins record.Options
 }
 
 // defaults completes the keys of cassandra.yaml with what the server knows about its ring.
-func (c *coordinator) defaults(ctx context.Context, settings harness.Options, tested keyspace) (found defaults, err error) {
+func (c *coordinator) defaults(ctx context.Context, settings record.Options, tested keyspace) (found defaults, err error) {
 	hosts, err := c.hosts(ctx)
 	if err != nil {
 		return found, err
@@ -65,7 +65,7 @@ func describeSync(modes []string) (setting string, isSynced bool) {
 func (d defaults) describe() []hazard.Setting {
 	const quorumSurvives = 3 // the fewest replicas of which a quorum can do without one
 	outage := []hazard.Harm{hazard.Outage}
-	replicas := func(name string, replication harness.Options) hazard.Setting {
+	replicas := func(name string, replication record.Options) hazard.Setting {
 		if replication == nil {
 			return hazard.Setting{}
 		}
@@ -90,7 +90,7 @@ func (d defaults) describe() []hazard.Setting {
 }
 
 // replicasIn adds up the replication factors of all data centers.
-func replicasIn(replication harness.Options) (total int) {
+func replicasIn(replication record.Options) (total int) {
 	for _, value := range replication {
 		factor, _ := strconv.Atoi(value) // the name of the strategy counts as 0
 		total += factor

@@ -11,7 +11,8 @@ import (
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 const (
@@ -55,7 +56,7 @@ func family() *product.Family {
 			Exclusions:  []harness.Exclusion{clockSkew, powerLoss, processKill},
 			KnownBugs:   knownBugs(),
 			NoSnapshots: true,
-			Failover:    failover(harness.Options{phiThreshold: defaultPhiThreshold}),
+			Failover:    failover(record.Options{phiThreshold: defaultPhiThreshold}),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},
 		JoinTime:    2 * time.Minute, // it waits twice for 30 s, and twice for gossip to settle
@@ -88,7 +89,7 @@ func examine(ctx context.Context, server product.Server) (facts product.Facts, e
 		return facts, err
 	}
 
-	facts.Failover = failover(harness.Options{phiThreshold: cmp.Or(settings[phiThreshold], defaultPhiThreshold)})
+	facts.Failover = failover(record.Options{phiThreshold: cmp.Or(settings[phiThreshold], defaultPhiThreshold)})
 	facts.Data = dataOf(settings)
 	if found, err := c.defaults(ctx, settings, keyspaceOf(server.Login.Database)); err == nil { // the login may not see the ring
 		facts.Settings = found.describe()
@@ -97,7 +98,7 @@ func examine(ctx context.Context, server product.Server) (facts product.Facts, e
 }
 
 // dataOf returns the directories that a server reports.
-func dataOf(settings harness.Options) (dirs []string) {
+func dataOf(settings record.Options) (dirs []string) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(`[]", `, r) } // a list has the syntax of Java or of JSON
 	for _, name := range []string{"data_file_directories", "commitlog_directory", "hints_directory"} {
 		for dir := range strings.FieldsFuncSeq(settings[name], isSeparator) {

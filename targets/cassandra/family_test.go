@@ -10,8 +10,8 @@ import (
 
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 func (s *fakeServer) examine(t *testing.T, login product.Login) (product.Facts, error) {
@@ -47,7 +47,7 @@ func TestScyllaIsNotTakenForCassandra(t *testing.T) {
 }
 
 func TestDataDirectories(t *testing.T) {
-	got := dataOf(harness.Options{
+	got := dataOf(record.Options{
 		"data_file_directories": `["/disk1", "/disk2"]`, "commitlog_directory": "/opt/cassandra/bin/../data/commitlog", "hints_directory": "null",
 	})
 	if want := []string{"/disk1", "/disk2", "/var/lib/cassandra/commitlog"}; !slices.Equal(got, want) {
@@ -65,9 +65,9 @@ func TestTheSettingsThatAreRisky(t *testing.T) {
 		return risky
 	}
 	ring := defaults{
-		nodes: 4, tested: harness.Options{"class": "NetworkTopologyStrategy", "east": "1", "west": "1"},
-		logins:   harness.Options{"class": "SimpleStrategy", "replication_factor": "1"},
-		settings: harness.Options{commitLogSync: periodic, "authenticator.class_name": "PasswordAuthenticator"},
+		nodes: 4, tested: record.Options{"class": "NetworkTopologyStrategy", "east": "1", "west": "1"},
+		logins:   record.Options{"class": "SimpleStrategy", "replication_factor": "1"},
+		settings: record.Options{commitLogSync: periodic, "authenticator.class_name": "PasswordAuthenticator"},
 	}
 	want := []string{"commitlog_sync=periodic", "replication factor=2", "replication factor of system_auth=1"}
 	if got := risksOf(ring); !slices.Equal(got, want) {
@@ -75,7 +75,7 @@ func TestTheSettingsThatAreRisky(t *testing.T) {
 	}
 
 	ring.tested["east"] = "3"
-	ring.settings = harness.Options{commitLogSync: "batch", paxosVariant: "v2", "authenticator": "AllowAllAuthenticator"}
+	ring.settings = record.Options{commitLogSync: "batch", paxosVariant: "v2", "authenticator": "AllowAllAuthenticator"}
 	if got := risksOf(ring); got != nil {
 		t.Errorf("a safe ring has the risks %q", got)
 	}
@@ -96,7 +96,7 @@ func TestSchema(t *testing.T) {
 	const k = keyspace("Shop")
 	for got, want := range map[string]string{
 		k.create(map[string]int{"east": 5, "o'west": 1}): `"Shop" WITH replication = {'class': 'NetworkTopologyStrategy', 'east': 3, 'o''west': 1}`,
-		k.createTable(counters, harness.Options{"table.gc_grace_seconds": "5", "table.read_repair": "NONE", paxosVariant: "v2"}): "counter) " +
+		k.createTable(counters, record.Options{"table.gc_grace_seconds": "5", "table.read_repair": "NONE", paxosVariant: "v2"}): "counter) " +
 			"WITH gc_grace_seconds = 5 AND read_repair = 'NONE'",
 	} {
 		if !strings.HasSuffix(got, want) {

@@ -14,8 +14,9 @@ import (
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -46,7 +47,7 @@ var presets = preset.Table{
 }
 
 // vendorFile has the keys whose values in the vendor's cassandra.yaml are not those that the server assumes without them.
-var vendorFile = harness.Options{
+var vendorFile = record.Options{
 	"partitioner":         "org.apache.cassandra.dht.Murmur3Partitioner",
 	"endpoint_snitch":     "SimpleSnitch",
 	"disk_failure_policy": "stop",
@@ -56,7 +57,7 @@ var vendorFile = harness.Options{
 // With the defaults, the data of a run would never leave the memtable, so no run would compact it or recover it from SSTables.
 var flushSetting = harness.Setting{Name: "flushes", Doc: "milliseconds between two flushes of the tested table", Values: []string{"2000"}}
 
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"cluster_name", "seed_provider*", "*_address", "*_interface", "*_port", "*_port_ssl", "*_directory", "*_directories", "*_dir",
 		"initial_token", "num_tokens", "allocate_tokens_*", "auto_bootstrap", "start_native_transport", "*_encryption_options*",
@@ -82,7 +83,7 @@ func checkOption(name, _ string) error {
 
 // failover returns the time after which the other nodes know that one is down. They need no failover to serve, but until then, they
 // wait for that node instead of refusing a request or choosing another replica.
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	const gossipInterval, spread = time.Second, 4 * time.Second
 	threshold, err := strconv.ParseFloat(options[phiThreshold], 64)
 	if err != nil {
@@ -93,8 +94,8 @@ func failover(options harness.Options) time.Duration {
 }
 
 // optionsOf returns the tuning of a node, with the user's options.
-func optionsOf(m nodes.Member) harness.Options {
-	all := harness.Options{}
+func optionsOf(m nodes.Member) record.Options {
+	all := record.Options{}
 	if interval, isSet := m.Tuning[flushSetting.Name]; isSet {
 		all[tablePrefix+"memtable_flush_period_in_ms"] = interval
 	}
@@ -105,7 +106,7 @@ func optionsOf(m nodes.Member) harness.Options {
 // config returns the content of cassandra.yaml. With fixed tokens and no bootstrap, all nodes can start at once.
 func config(m nodes.Member, own preset.Table) string {
 	token := int64(uint64(slices.Index(m.Names, m.Name)) * (math.MaxUint64 / uint64(len(m.Names))))
-	all := harness.Options{
+	all := record.Options{
 		"cluster_name":          "capsize",
 		"initial_token":         fmt.Sprint(token),
 		"auto_bootstrap":        "false",
@@ -113,7 +114,7 @@ func config(m nodes.Member, own preset.Table) string {
 		"rpc_address":           "0.0.0.0",
 		"broadcast_rpc_address": m.Name,
 	}
-	for _, more := range []harness.Options{vendorFile, presets.Values(), own.Values(), optionsOf(m)} {
+	for _, more := range []record.Options{vendorFile, presets.Values(), own.Values(), optionsOf(m)} {
 		maps.Copy(all, more)
 	}
 	if all[commitLogSync] == periodic && all[commitLogPeriod] == "" {
@@ -126,7 +127,7 @@ func config(m nodes.Member, own preset.Table) string {
 }
 
 // configLines returns those options that belong in cassandra.yaml.
-func configLines(options harness.Options) (lines []string) {
+func configLines(options record.Options) (lines []string) {
 	for _, name := range options.Names() {
 		if !strings.HasPrefix(name, tablePrefix) {
 			lines = append(lines, preset.YAMLLine(name, options[name]))
@@ -138,7 +139,7 @@ func configLines(options harness.Options) (lines []string) {
 // syntax is containers.Target.Syntax.
 func (s setting) syntax(overrides []harness.Override, _ int) []harness.Snippet {
 	var c preset.Configuration
-	options := harness.Options{}
+	options := record.Options{}
 	for _, o := range overrides {
 		if javaPresets.Has(o.Name) {
 			c.AddVariable(o)

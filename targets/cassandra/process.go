@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // table holds the objects of one datatype, by the columns key and value.
@@ -69,7 +70,7 @@ func tabletsClause(product, version string, needsEither bool) string {
 }
 
 // createTable returns the statement that creates a table, with the options that begin with tablePrefix as its properties.
-func (k keyspace) createTable(t table, options harness.Options) string {
+func (k keyspace) createTable(t table, options record.Options) string {
 	statement := "CREATE TABLE IF NOT EXISTS " + k.qualify(t) + " (" + t.columns + ")"
 	if properties := tableProperties(options); len(properties) > 0 {
 		statement += " WITH " + strings.Join(properties, " AND ")
@@ -77,7 +78,7 @@ func (k keyspace) createTable(t table, options harness.Options) string {
 	return statement
 }
 
-func tableProperties(options harness.Options) (properties []string) {
+func tableProperties(options record.Options) (properties []string) {
 	for _, name := range options.Names() {
 		if property, isOfTable := strings.CutPrefix(name, tablePrefix); isOfTable {
 			properties = append(properties, property+" = "+literal(options[name]))

@@ -6,7 +6,7 @@ import (
 
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // This file reads a server's system tables, which needs no other server.
@@ -42,7 +42,7 @@ func (c *coordinator) release(ctx context.Context) (name, version string, err er
 }
 
 // settings returns the effective keys of cassandra.yaml. It returns none before version 4.0, or if the login may not read them.
-func (c *coordinator) settings(ctx context.Context) (harness.Options, error) {
+func (c *coordinator) settings(ctx context.Context) (record.Options, error) {
 	type row struct{ name, value string }
 	columns := func(r *row) []any { return []any{&r.name, &r.value} }
 	rows, err := selectRows(ctx, c, gocql.One, columns, "SELECT name, value FROM system_views.settings")
@@ -50,7 +50,7 @@ func (c *coordinator) settings(ctx context.Context) (harness.Options, error) {
 		return nil, err
 	}
 
-	all := harness.Options{}
+	all := record.Options{}
 	for _, r := range rows {
 		all[r.name] = r.value
 	}
@@ -82,7 +82,7 @@ func (c *coordinator) hosts(ctx context.Context) ([]host, error) {
 }
 
 // replication returns the replication options of a keyspace, or nil if it does not exist.
-func (c *coordinator) replication(ctx context.Context, k keyspace) (harness.Options, error) {
+func (c *coordinator) replication(ctx context.Context, k keyspace) (record.Options, error) {
 	const query = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = ?"
 	rows, err := selectColumn[map[string]string](ctx, c, gocql.One, query, string(k))
 	if len(rows) == 0 {

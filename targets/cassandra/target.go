@@ -7,8 +7,9 @@ import (
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -72,7 +73,7 @@ func (s setting) about() harness.About {
 	case gocql.One:
 		about.Promises = []harness.Guarantee{harness.Converges}
 		about.Source = dynamoPage
-		about.Documented = map[string]string{harness.StaleRead: dynamoPage}
+		about.Documented = map[string]string{consistency.StaleRead: dynamoPage}
 	case gocql.Quorum:
 		about.Source = family().About.Source
 		about.KnownViolations = map[harness.Guarantee]string{

@@ -6,7 +6,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/targets/internal/childcrash"
+	"github.com/capsize-dev/capsize/internal/node/childcrash"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -15,10 +15,11 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/internal/node/router"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/local"
-	"github.com/capsize-dev/capsize/targets/nodes/router"
 )
 
 // The services of this package that the capsize binary can run instead of its command line.
@@ -45,8 +46,8 @@ func (s Removed) None() bool { return s == Removed{} }
 
 // String returns a text like "3 containers, 1 network, 3 volumes".
 func (s Removed) String() string {
-	return fmt.Sprintf("%s, %s, %s", harness.Counted(s.Containers, "container"), harness.Counted(s.Networks, "network"),
-		harness.Counted(s.Volumes, "volume"))
+	return fmt.Sprintf("%s, %s, %s", prose.Counted(s.Containers, "container"), prose.Counted(s.Networks, "network"),
+		prose.Counted(s.Volumes, "volume"))
 }
 
 // removeCluster removes the containers, networks and volumes of one cluster. It goes on after an error.
@@ -227,9 +228,4 @@ func ServeClean(ctx context.Context, args []string, _ func(string)) error {
 			return errors.Join(err, ctx.Err())
 		}
 	}
-}
-
-// ServeEraser is the service EraserService: it removes the contents of a folder, but not the folder itself.
-func ServeEraser(ctx context.Context, args []string, ready func(string)) error {
-	return server.Erase(ctx, args, ready)
 }

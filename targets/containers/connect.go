@@ -10,7 +10,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/testcontainers/testcontainers-go/log"
 
-	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
 )
 
 // connection is a connection to the engine, and testcontainers on top of it.

@@ -19,14 +19,14 @@ import (
 	"github.com/testcontainers/testcontainers-go/wait"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/node/damage"
+	"github.com/capsize-dev/capsize/internal/node/disk"
+	"github.com/capsize-dev/capsize/internal/node/nodemain"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
-	"github.com/capsize-dev/capsize/targets/containers/images"
-	"github.com/capsize-dev/capsize/targets/internal/damage"
-	"github.com/capsize-dev/capsize/targets/native/disk"
 )
 
 // Where the containers of capsize find the disk of their node, and the volume in which one that can forget is mounted.

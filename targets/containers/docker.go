@@ -13,15 +13,16 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/internal/host/pin"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
+	"github.com/capsize-dev/capsize/internal/runtimes/nodeprogram"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/containers/images"
-	"github.com/capsize-dev/capsize/targets/internal/nodeprogram"
 	"github.com/capsize-dev/capsize/targets/local"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -173,7 +174,7 @@ func readOverrides(role nodes.Role, processes []nodes.Process) (overrides, error
 		process, override, named := strings.Cut(text, "=")
 		if !named {
 			process, override = "", text
-		} else if _, err := harness.Find("process", process, processes, func(p nodes.Process) string { return p.Name }); err != nil {
+		} else if _, err := prose.Find("process", process, processes, func(p nodes.Process) string { return p.Name }); err != nil {
 			return nil, advice.Refuse("%s: %v", imageOption(role.Name), err)
 		}
 		all[process] = override

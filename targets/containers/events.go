@@ -11,8 +11,9 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -97,7 +98,7 @@ func (d *docker) awaitEngine(ctx context.Context) error {
 		}
 		if !harness.Wait(ctx, returnPace) {
 			gone := fmt.Errorf("the Docker engine at %s became unreachable during the run and did not recover within %s", d.conn.engine.Host,
-				harness.HowLong(returnLimit))
+				prose.HowLong(returnLimit))
 			return advice.Error{Err: gone}.Because(err).
 				Tryf("check that Docker is running, then remove leftover containers with %s", cmdline.New("clean"))
 		}

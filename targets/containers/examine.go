@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/node/nodemain"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // Exec runs a command in the container of a process, and returns its standard output. It serves nodes.Node.Shell.

@@ -19,7 +19,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/moby/sys/user"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

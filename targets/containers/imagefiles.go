@@ -14,8 +14,8 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
 )
 
 // WalkImage calls visit for each of some paths of an image that exists, and for all that is below it. The content of a link is its

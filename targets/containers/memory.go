@@ -8,8 +8,8 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/nodemain"
+	"github.com/capsize-dev/capsize/internal/node/server"
 )
 
 // limitHits returns how often a container has reached its memory limit. With cgroup v2, the engine counts only the times when the kernel

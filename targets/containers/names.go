@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 

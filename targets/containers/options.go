@@ -2,11 +2,12 @@ package containers
 
 import (
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // WithOptions returns the target with options for its server.
-func (t Target) WithOptions(options harness.Options) (harness.Target, error) {
+func (t Target) WithOptions(options record.Options) (harness.Target, error) {
 	if t.Spec.CheckOption == nil {
 		return nil, advice.Refuse("%s takes no options", t.Title).Try("remove the option " + options.Names()[0])
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/targets/containers/agent"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 )
 
 // makeSharedMemory creates the /dev/shm of a node, with the size of the engine's own. That one would be emptied whenever a container

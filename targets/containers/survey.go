@@ -10,10 +10,10 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/internal/deploy/nodemain"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
-	"github.com/capsize-dev/capsize/targets/internal/survey"
+	"github.com/capsize-dev/capsize/internal/node/nodemain"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/node/survey"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 var _ injector.Files = (*docker)(nil)

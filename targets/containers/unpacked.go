@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/imagecache"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/internal/text/runtimename"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/containers/images"
-	"github.com/capsize-dev/capsize/targets/internal/imagecache"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -10,8 +10,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/imagename"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/runtimes/imagename"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -126,7 +127,7 @@ func (u upgrading) combine(role string, env harness.Env) (Target, error) {
 	if u.changesNothing(env) {
 		return Target{}, u.old.sameVersion()
 	}
-	server := env.Servers[harness.UpgradedServer(role)]
+	server := env.Servers[record.UpgradedServer(role)]
 	env.Servers = harness.Servers{role: server}
 	env.Image = "" // it selects the old version
 	next, err := u.next.Role(role, nil, env)

@@ -15,9 +15,9 @@ import (
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/client"
 
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/containers/images"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
 )
 
 // storage says where the stores of a cluster are.

@@ -10,8 +10,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 // The bank of workloads.BankClient. An account has no key until its first transfer.
@@ -68,7 +68,7 @@ func (c *Client) Balances(ctx context.Context) (balances [][2]int64, err error) 
 			}
 			balance, err := balanceOf(entry)
 			if err != nil {
-				balance = substitute.For(ctx, string(entry.GetValue()), corrupt)
+				balance = padding.Substitute(ctx, string(entry.GetValue()), corrupt)
 			}
 			balances = append(balances, [2]int64{account, balance})
 		}

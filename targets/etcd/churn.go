@@ -11,7 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/httpcall"
+	"github.com/capsize-dev/capsize/internal/datastore/httpcall"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -16,12 +16,11 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/targets/internal/feed"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
-	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/strictgrpc"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -186,7 +185,7 @@ func (c *Client) List(ctx context.Context, key string) (elements []int64, revisi
 		return nil, 0, err
 	}
 	if elements, _, err = listOf(ctx, answer); err != nil {
-		elements = []int64{substitute.For(ctx, padding.Remove(ctx, answer.Kvs[0].Value), corrupt)}
+		elements = []int64{padding.Substitute(ctx, padding.Remove(ctx, answer.Kvs[0].Value), corrupt)}
 	}
 	return elements, revisionOf(answer), nil
 }
@@ -215,7 +214,7 @@ const corrupt int64 = -1
 func numberOf(ctx context.Context, text string) int64 {
 	number, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return substitute.For(ctx, text, corrupt)
+		return padding.Substitute(ctx, text, corrupt)
 	}
 	return number
 }

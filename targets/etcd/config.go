@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -20,7 +21,7 @@ var presets = preset.Table{
 	preset.Unchanged("pre-vote", "true"),
 }
 
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	return preset.RaftFailover(presets.Duration("election-timeout", options, time.Millisecond))
 }
 
@@ -75,7 +76,7 @@ func wiring(m nodes.Member) []string {
 func peerURL(name string) string { return "http://" + name + ":" + peerPort }
 
 // reservedOptions has the flags of wiring, and those that would override them, move the log off the node's disk or split the cluster.
-var reservedOptions = reserved.Options{Wiring: []string{
+var reservedOptions = datastore.ReservedOptions{Wiring: []string{
 	"name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster*",
 	"config-file", "wal-dir", "force-new-cluster", "proxy", "discovery*",
 }}

@@ -9,13 +9,14 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 func TestOptionsReplaceTuning(t *testing.T) {
 	m := nodes.Member{
 		Tuning:  harness.Tuning{"snapshots": "10", "compaction": "1", "elections": "300ms", harness.SlowDisks: "5ms"},
-		Options: harness.Options{"snapshot-count": "7", "experimental-compaction-batch-limit": "2"},
+		Options: record.Options{"snapshot-count": "7", "experimental-compaction-batch-limit": "2"},
 	}
 	p := processes(m)[0]
 	want := map[string]string{"ETCD_SNAPSHOT_CATCHUP_ENTRIES": "10", "ETCD_ELECTION_TIMEOUT": "300", "ETCD_HEARTBEAT_INTERVAL": "30"}
@@ -26,7 +27,7 @@ func TestOptionsReplaceTuning(t *testing.T) {
 		t.Errorf("the command is %v", p.Command)
 	}
 
-	heartbeats := nodes.Member{Tuning: harness.Tuning{"elections": "300ms"}, Options: harness.Options{"heartbeat-interval": "100"}}
+	heartbeats := nodes.Member{Tuning: harness.Tuning{"elections": "300ms"}, Options: record.Options{"heartbeat-interval": "100"}}
 	if variables := tuningVariables(heartbeats); len(variables) > 0 {
 		t.Errorf("beside an option for the heartbeats, the variables are %v", variables)
 	}

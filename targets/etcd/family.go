@@ -16,8 +16,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 const (

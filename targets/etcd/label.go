@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 )
 
 // The paths of rafthttp. A node receives most messages in the endless responses to its two stream requests to each peer.

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire/wiretest"
+	"github.com/capsize-dev/capsize/internal/datastore/wire/wiretest"
 )
 
 // protobuf encodes pairs of a field number and an int or a string. The tests spell out the numbers of raft.proto.

@@ -14,8 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/operror"
-	"github.com/capsize-dev/capsize/targets/internal/strictgrpc"
+	"github.com/capsize-dev/capsize/internal/datastore/strictgrpc"
 )
 
 // refusal is an error of the server after which the request certainly has no effect.
@@ -61,7 +60,7 @@ func classify(err error, sent bool) error {
 			return fmt.Errorf("%w: %w", harness.ErrNotApplied, err)
 		}
 	}
-	return operror.Indeterminate(err)
+	return harness.IndeterminateError(err)
 }
 
 // sentKey is the context key of a flag that is set when a part of the request was sent.

@@ -12,7 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -11,8 +11,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 // The functions of a transaction's steps.
@@ -199,7 +199,7 @@ func readValue(ctx context.Context, entry *mvccpb.KeyValue) any {
 	if err == nil {
 		return value
 	}
-	number := substitute.For(ctx, string(entry.Value), corrupt)
+	number := padding.Substitute(ctx, string(entry.Value), corrupt)
 	if bytes.ContainsAny(entry.Value, "[]") {
 		return []int64{number}
 	}

@@ -14,7 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
+	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
 
@@ -147,7 +147,7 @@ func TestACorruptValueIsReadAsOneThatNobodyWrote(t *testing.T) {
 
 func TestEveryReadReportsTheTextOfACorruptValue(t *testing.T) {
 	var texts []string
-	ctx := substitute.WithObserver(t.Context(), func(text string, _ int64) { texts = append(texts, text) })
+	ctx := padding.WithSubstituteObserver(t.Context(), func(text string, _ int64) { texts = append(texts, text) })
 	c := clientOf(t, dialTo(serve(t).address))
 	for _, key := range []string{"k0", "set/1w"} {
 		if _, err := c.put(ctx, key, "1w"); err != nil {

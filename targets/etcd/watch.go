@@ -15,8 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
 )
 
 // AppendRecord creates the record's key. The offset is the revision of that change.
@@ -205,11 +204,11 @@ func recordValue(ctx context.Context, key string, event *mvccpb.Event) int64 {
 	stored := padding.Remove(ctx, event.GetKv().GetValue())
 	switch {
 	case !inLog || err != nil:
-		return substitute.For(ctx, name, 0)
+		return padding.Substitute(ctx, name, 0)
 	case event.Type == mvccpb.Event_DELETE:
 		return -value
 	case stored != name:
-		return substitute.For(ctx, stored, 0)
+		return padding.Substitute(ctx, stored, 0)
 	}
 	return value
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/feed"
 )
 
 func appendRecords(ctx context.Context, t *testing.T, c *Client, key string, values ...int64) {

@@ -14,9 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -90,7 +91,7 @@ func (b *broker) identify(ctx context.Context) error {
 }
 
 // ownConfiguration returns which of some brokers is at the other end of the connection, and its settings.
-func (c *connection) ownConfiguration(ctx context.Context, candidates []brokerID) (brokerID, harness.Options, error) {
+func (c *connection) ownConfiguration(ctx context.Context, candidates []brokerID) (brokerID, record.Options, error) {
 	for _, id := range candidates {
 		if config, err := c.configuration(ctx, id); !errors.Is(err, kerr.InvalidRequest) {
 			return id, config, err

@@ -16,7 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 const (
@@ -42,7 +43,7 @@ func family() *product.Family {
 			KnownBugs:   knownBugs(),
 			Routed:      true,
 			NoSnapshots: true, // a follower fetches the records from the log, which keeps them all
-			Failover:    failover(harness.Options{brokerSession: defaultBrokerSession}),
+			Failover:    failover(record.Options{brokerSession: defaultBrokerSession}),
 			Recommended: harness.Recommendation{Workload: "log", Rate: 50, OpTimeout: 2 * time.Second},
 		},
 		CannotWipe:  cannotWipe,
@@ -119,16 +120,16 @@ func (c *connection) release(ctx context.Context) (name, version string, err err
 }
 
 // failoverOf takes the session timeout of ZooKeeper for a broker that still uses it.
-func failoverOf(config harness.Options) time.Duration {
+func failoverOf(config record.Options) time.Duration {
 	session := cmp.Or(config[brokerSession], defaultBrokerSession)
 	if config["zookeeper.connect"] != "" {
 		session = cmp.Or(config["zookeeper.session.timeout.ms"], "18000")
 	}
-	return failover(harness.Options{brokerSession: session})
+	return failover(record.Options{brokerSession: session})
 }
 
 // dataOf returns the directories of the logs and of the metadata. Kafka's default is outside the volume of its image.
-func dataOf(config harness.Options) (dirs []string) {
+func dataOf(config record.Options) (dirs []string) {
 	logs := cmp.Or(config["log.dirs"], config["log.dir"], "/tmp/kafka-logs")
 	for dir := range strings.SplitSeq(logs+","+config["metadata.log.dir"], ",") {
 		if dir = strings.TrimSpace(dir); path.IsAbs(dir) {
@@ -142,8 +143,8 @@ func dataOf(config harness.Options) (dirs []string) {
 var keyOfVariable = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
 // configurationOf returns the keys in the files that the project mounts, and in the variables of Apache's, Confluent's and Bitnami's images.
-func configurationOf(l product.Launch) harness.Options {
-	config := harness.Options{}
+func configurationOf(l product.Launch) record.Options {
+	config := record.Options{}
 	if l.Env["BITNAMI_APP_NAME"] != "" {
 		config["log.dirs"] = "/bitnami/kafka/data"
 	} else if l.Env["COMPONENT"] == "kafka" {

@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 const (
@@ -72,7 +71,7 @@ func (c *Client) fetch(ctx context.Context, at *position, limit int) ([][2]int64
 		text := padding.Remove(ctx, record.Value)
 		value, err := strconv.ParseInt(text, 10, 53) // no client writes 0 or the limits, so they are reported as phantoms
 		if err != nil {
-			value = substitute.For(ctx, text, value)
+			value = padding.Substitute(ctx, text, value)
 		}
 		records[i] = [2]int64{record.Offset, value}
 	}

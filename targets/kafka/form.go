@@ -13,10 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -102,11 +103,11 @@ func (all brokers) checkSettings(ctx context.Context, needed []coordinatorKind) 
 
 	replicas := min(len(all), maxReplicas)
 	if wanted, _ := strconv.Atoi(config[minInSync]); wanted > replicas {
-		return tooMany(minInSync, wanted, replicas, "the tested topics have "+harness.Counted(replicas, "replica"))
+		return tooMany(minInSync, wanted, replicas, "the tested topics have "+prose.Counted(replicas, "replica"))
 	}
 	for _, kind := range needed {
 		if wanted, _ := strconv.Atoi(config[kind.replicas]); wanted > len(all) {
-			return tooMany(kind.replicas, wanted, len(all), "the cluster has "+harness.Counted(len(all), "broker"))
+			return tooMany(kind.replicas, wanted, len(all), "the cluster has "+prose.Counted(len(all), "broker"))
 		}
 	}
 	return nil

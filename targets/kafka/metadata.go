@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // brokerID is the node.id of a broker.
@@ -135,7 +135,7 @@ func (c *connection) create(ctx context.Context, name topic, replicas []brokerID
 
 // configuration returns the settings that are in effect on a broker. A broker describes only its own, and otherwise returns
 // kerr.InvalidRequest.
-func (c *connection) configuration(ctx context.Context, id brokerID) (harness.Options, error) {
+func (c *connection) configuration(ctx context.Context, id brokerID) (record.Options, error) {
 	request := kmsg.NewPtrDescribeConfigsRequest()
 	request.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: fmt.Sprint(id)}}
 	response, err := request.RequestWith(ctx, c)
@@ -143,7 +143,7 @@ func (c *connection) configuration(ctx context.Context, id brokerID) (harness.Op
 		return nil, err
 	}
 
-	config := harness.Options{}
+	config := record.Options{}
 	for _, resource := range response.Resources {
 		if err := kerr.ErrorForCode(resource.ErrorCode); err != nil {
 			return nil, err

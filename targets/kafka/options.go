@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -34,7 +35,7 @@ var (
 	settings = []harness.Setting{segmentSetting, snapshotSetting}
 )
 
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"node.id", "broker.id", "process.roles", "listeners", "advertised.listeners", "listener.*", "inter.broker.listener.name",
 		"controller.listener.names", "controller.quorum.voters", "controller.quorum.bootstrap.servers", "log.dir", "log.dirs",
@@ -69,7 +70,7 @@ var javaPresets = preset.Table{
 }
 
 // failover allows for the loss of the active controller together with the leader: the new controller restarts the broker's session.
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	const electionAndServing = 6 * time.Second
 	return presets.Duration(brokerSession, options, time.Millisecond) + electionAndServing
 }
@@ -85,7 +86,7 @@ func config(m nodes.Member, own preset.Table) string {
 	for i, name := range m.Names {
 		voters = append(voters, fmt.Sprintf("%d@%s:%d", i+1, name, controllerPort))
 	}
-	all := harness.Options{
+	all := record.Options{
 		"node.id":                        strconv.Itoa(slices.Index(m.Names, m.Name) + 1),
 		"process.roles":                  "broker,controller",
 		"controller.quorum.voters":       strings.Join(voters, ","),

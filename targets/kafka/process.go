@@ -1,8 +1,8 @@
 package kafka
 
 import (
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

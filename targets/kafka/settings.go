@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
 	"github.com/capsize-dev/capsize/internal/contract/logrecord"
 )
 
 // settingsOf returns the values that the tested topics inherit in a cluster of some brokers. It leaves out those that the broker hides.
-func settingsOf(config harness.Options, brokers int) []hazard.Setting {
+func settingsOf(config record.Options, brokers int) []hazard.Setting {
 	of := func(name string) hazard.Setting { return hazard.Setting{Name: name, Value: config[name]} }
 	replicas := min(brokers, maxReplicas)
 	isReplicated := replicas == maxReplicas
@@ -51,7 +51,7 @@ func settingsOf(config harness.Options, brokers int) []hazard.Setting {
 const neverFlush = "9223372036854775807"
 
 // listenersOf returns the port of each listener that is not for controllers.
-func listenersOf(config harness.Options) map[string]int {
+func listenersOf(config record.Options) map[string]int {
 	isSeparator := func(r rune) bool { return r == ',' || r == ' ' }
 	ofControllers := strings.FieldsFunc(strings.ToUpper(config["controller.listener.names"]), isSeparator)
 	ports := map[string]int{}

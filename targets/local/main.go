@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // Service is the program of a node. It serves until ctx ends, and calls ready once, with its address, when it accepts

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/targets/local"
 )
 

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // defaultSyncInterval is how often a node sends its values to each other node.
@@ -17,7 +18,7 @@ var syncSetting = harness.Setting{
 }
 
 // WithOptions returns the target with options for its nodes.
-func (t target) WithOptions(options harness.Options) (harness.Target, error) {
+func (t target) WithOptions(options record.Options) (harness.Target, error) {
 	for _, name := range options.Names() {
 		if name != syncSetting.Name {
 			return nil, advice.Refuse("unknown option %q of %s", name, t.name).Try("use " + syncSetting.Name + ", which is its only option")

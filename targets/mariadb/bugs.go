@@ -1,6 +1,9 @@
 package mariadb
 
-import "github.com/capsize-dev/capsize/harness"
+import (
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
+)
 
 const evidence = "docs/evidence/datastores.md"
 
@@ -11,7 +14,7 @@ func knownBugs() []harness.KnownBug {
 		Versions: []string{"10.11.19", "11.8.9"}, Guarantee: harness.Durable,
 		Conditions: "one node is partitioned, and the other two are killed and return one after the other",
 		Realism:    harness.WithRealProcesses,
-		Signature:  harness.Signature{Anomalies: append(harness.CannotRestart(), harness.LostWrite), Log: "Reversing history"},
+		Signature:  harness.Signature{Anomalies: append(harness.CannotRestart(), consistency.LostWrite), Log: "Reversing history"},
 	}, {
 		Title: "A Galera node aborts", Page: evidence + "#a-view-number-is-used-twice",
 		Versions: []string{"10.11.19"}, Guarantee: harness.StaysUp,

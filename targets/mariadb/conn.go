@@ -17,8 +17,8 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 // server is how clients use a server.

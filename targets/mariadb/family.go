@@ -12,8 +12,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -132,7 +133,7 @@ func (c conn) facts(ctx context.Context, l product.Launch) (product.Facts, error
 	case component != "":
 		facts.Name += " Galera Cluster"
 		facts.ManualRecovery = bootstrap
-		facts.Failover = failover(harness.Options{providerOptions: variables[providerOptions]})
+		facts.Failover = failover(record.Options{providerOptions: variables[providerOptions]})
 	case variables[groupName] != "":
 		facts.Name += " Group Replication"
 		facts.Failover = groupFailover(variables)
@@ -149,7 +150,7 @@ func (c conn) facts(ctx context.Context, l product.Launch) (product.Facts, error
 
 const flushAtCommit = "innodb_flush_log_at_trx_commit"
 
-func durabilityOf(variables record) []hazard.Setting {
+func durabilityOf(variables namedValues) []hazard.Setting {
 	s := hazard.Setting{Name: flushAtCommit, Value: variables[flushAtCommit]}
 	if s.Value == "" {
 		return nil
@@ -158,7 +159,7 @@ func durabilityOf(variables record) []hazard.Setting {
 	return []hazard.Setting{s.RiskyIf(s.Value == "2", hazard.Unsynced(hazard.LossInPowerLoss, "set it to 1"))}
 }
 
-func groupFailover(variables record) time.Duration {
+func groupFailover(variables namedValues) time.Duration {
 	const detection = 5 * time.Second // not configurable
 	const election = 5 * time.Second
 	seconds, _ := strconv.Atoi(variables[expelTimeout]) // servers without the variable do not wait
@@ -166,7 +167,7 @@ func groupFailover(variables record) time.Duration {
 }
 
 // dataDirectories returns the data directory, and those of the logs if they are outside it.
-func dataDirectories(l product.Launch, variables record) []string {
+func dataDirectories(l product.Launch, variables namedValues) []string {
 	candidates := []string{
 		cmp.Or(variables["datadir"], l.Flag("--datadir")),
 		variables["innodb_data_home_dir"],

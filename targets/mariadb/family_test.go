@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // launch returns a launch with NAME=VALUE pairs, which mounts a secret.
@@ -59,7 +59,7 @@ func TestParseVersion(t *testing.T) {
 }
 
 func TestDataIncludesLogsOutsideTheDataDirectory(t *testing.T) {
-	variables := record{
+	variables := namedValues{
 		"datadir": "/db/", "innodb_data_home_dir": "/db/tables", "innodb_log_group_home_dir": "./", "log_bin_basename": "/db2/bin",
 	}
 	if got := dataDirectories(launch(""), variables); !slices.Equal(got, []string{"/db", "/db2"}) {

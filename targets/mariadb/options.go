@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -26,7 +27,7 @@ var (
 	settings = []harness.Setting{cacheSetting, applierSetting, flowSetting}
 )
 
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"port", "socket", "bind_address", "networking", "datadir", "user", "grant_tables", "name_resolve", "wsrep_on", "wsrep_new_cluster",
 		"wsrep_cluster_address", "wsrep_node_name", "wsrep_node_address", "wsrep_start_position", "wsrep_recover", "gmcast.listen_addr",
@@ -95,7 +96,7 @@ func flags(presets preset.Table) []string {
 	return all
 }
 
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	const defaultDetection = 5 * time.Second
 	const serving = 5 * time.Second
 
@@ -127,8 +128,8 @@ func arguments(m nodes.Member) []string {
 }
 
 // splitOptions separates the server's flags from Galera's options, which have a dot in their name.
-func splitOptions(options harness.Options) (server []string, galera harness.Options) {
-	galera = harness.Options{}
+func splitOptions(options record.Options) (server []string, galera record.Options) {
+	galera = record.Options{}
 	for _, name := range options.Names() {
 		switch value := options[name]; {
 		case canonical(name) == providerOptions:
@@ -149,7 +150,7 @@ func splitOptions(options harness.Options) (server []string, galera harness.Opti
 // syntax implements containers.Target.Syntax.
 func syntax(overrides []harness.Override, _ int) []harness.Snippet {
 	const place = "my.cnf, under [mariadb]"
-	options := harness.Options{}
+	options := record.Options{}
 	for _, o := range overrides {
 		options[o.Name] = o.Value
 	}

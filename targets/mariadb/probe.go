@@ -3,7 +3,7 @@ package mariadb
 import (
 	"encoding/binary"
 
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // A packet of MySQL has a length of three bytes, a sequence number, and a payload whose first byte is its type.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/internal/compose/detect"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

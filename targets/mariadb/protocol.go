@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/sqlcluster"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlcluster"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 // Protocol is how to talk to any server that speaks the protocol of MySQL. Transactions run at the server's default isolation level. The

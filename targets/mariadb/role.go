@@ -10,13 +10,13 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
-	"github.com/capsize-dev/capsize/targets/internal/sqlcluster"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlcluster"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// record is a row or a set of variables, by lower-case names.
-type record map[string]string
+// namedValues is a row or a set of variables, by lower-case names.
+type namedValues map[string]string
 
 // The errors for a login that lacks a privilege.
 const (
@@ -25,14 +25,14 @@ const (
 )
 
 // records returns the rows of a statement. There are none if the server does not support it, or if the login may not run it.
-func (c conn) records(ctx context.Context, statement string) ([]record, error) {
+func (c conn) records(ctx context.Context, statement string) ([]namedValues, error) {
 	columns, rows, err := c.table(ctx, statement)
 	if errors.Is(err, harness.ErrUnsupported) || hasCode(err, tableDenied, operationDenied) {
 		return nil, nil
 	}
-	all := make([]record, len(rows))
+	all := make([]namedValues, len(rows))
 	for i, row := range rows {
-		all[i] = record{}
+		all[i] = namedValues{}
 		for j, column := range columns {
 			all[i][strings.ToLower(column)] = row[j]
 		}
@@ -41,9 +41,9 @@ func (c conn) records(ctx context.Context, statement string) ([]record, error) {
 }
 
 // show returns some of the server's VARIABLES or STATUS. Unlike a SELECT, it leaves out those that the server does not have.
-func (c conn) show(ctx context.Context, what string, names ...string) (record, error) {
+func (c conn) show(ctx context.Context, what string, names ...string) (namedValues, error) {
 	rows, err := c.records(ctx, "SHOW GLOBAL "+what+" WHERE Variable_name IN ('"+strings.Join(names, "', '")+"')")
-	values := record{}
+	values := namedValues{}
 	for _, row := range rows {
 		values[strings.ToLower(row["variable_name"])] = row["value"]
 	}
@@ -87,12 +87,12 @@ func (c conn) role(ctx context.Context) (sqlcluster.Role, error) {
 }
 
 // isReadOnly allows for MariaDB 12, whose read_only has more values than ON and OFF.
-func isReadOnly(variables record) bool {
+func isReadOnly(variables namedValues) bool {
 	return !slices.Contains([]string{"", "OFF", "0"}, variables["read_only"])
 }
 
 // channel returns the status of the server's asynchronous replication, or nil.
-func (c conn) channel(ctx context.Context, version string) (record, error) {
+func (c conn) channel(ctx context.Context, version string) (namedValues, error) {
 	statements := []string{"SHOW REPLICA STATUS", "SHOW SLAVE STATUS"} // MySQL 8.4 has only the first, and 5.7 only the second
 	if name, _ := parseVersion(version); name == mariadbName {
 		statements = []string{"SHOW ALL SLAVES STATUS"} // includes named connections
@@ -129,7 +129,7 @@ func (s server) lag(ctx context.Context, n *nodes.Node) (catchup.Lag, bool) {
 }
 
 // lagOf says which thread of a replication channel cannot proceed, and why.
-func lagOf(channel record) (lag catchup.Lag, isBroken bool) {
+func lagOf(channel namedValues) (lag catchup.Lag, isBroken bool) {
 	for _, thread := range []string{"io", "sql"} {
 		if cmp.Or(channel["replica_"+thread+"_running"], channel["slave_"+thread+"_running"]) == "No" {
 			lag.Fatal = channel["last_"+thread+"_error"]
@@ -150,7 +150,7 @@ func lagOf(channel record) (lag catchup.Lag, isBroken bool) {
 const groupName = "group_replication_group_name"
 
 // groupRole returns the role of a member of Group Replication. If the login may not see the members, read_only marks the secondaries.
-func (c conn) groupRole(ctx context.Context, variables record) (sqlcluster.Role, error) {
+func (c conn) groupRole(ctx context.Context, variables namedValues) (sqlcluster.Role, error) {
 	members, err := c.records(ctx, "SELECT * FROM performance_schema.replication_group_members")
 	if err != nil {
 		return sqlcluster.Role{}, err

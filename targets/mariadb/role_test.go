@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/capsize-dev/capsize/targets/internal/sqlcluster"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlcluster"
 )
 
 // scripted is a connection that responds by the beginning of a statement, with an error or a table. The table has semicolons between
@@ -96,7 +96,7 @@ func TestRolesOfCompatibleServers(t *testing.T) {
 }
 
 func TestOnlyBrokenReplicationIsALag(t *testing.T) {
-	for want, channel := range map[string]record{
+	for want, channel := range map[string]namedValues{
 		"":                                {"slave_io_running": "Connecting", "slave_sql_running": "Yes", "last_io_errno": "2003"},
 		"its primary rejects it (denied)": {"slave_io_running": "Connecting", "last_io_errno": "1045", "last_io_error": "denied"},
 		"its replication's IO thread has stopped (fatal error 1236)":      {"slave_io_running": "No", "last_io_error": "fatal error 1236"},

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 const (
@@ -30,7 +31,7 @@ func family() *product.Family {
 		About: harness.About{
 			Promises:    []harness.Guarantee{harness.Durable, harness.DefiniteErrors},
 			Source:      defaultsPage + " " + rollbacksPage,
-			Documented:  map[string]string{harness.StaleRead: isolationPage, "dirty read": isolationPage},
+			Documented:  map[string]string{consistency.StaleRead: isolationPage, "dirty read": isolationPage},
 			Routed:      true,
 			NoSnapshots: true, // the oplog holds more than a run writes
 			Failover:    usualElectionTimeout + usualCatchUp,

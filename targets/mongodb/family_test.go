@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/securedtest"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/testing/securedtest"
 )
 
 // helloOf returns the response of a server with some further fields.
@@ -116,7 +117,7 @@ func TestFlagsOverrideTheConfigurationFile(t *testing.T) {
 }
 
 func TestAnOptionCannotAddKeysToTheConfigurationFile(t *testing.T) {
-	lines := strings.Join(configLines(harness.Options{"net.serviceExecutor": "a\nsecurity.keyFile: /b"}), "\n")
+	lines := strings.Join(configLines(record.Options{"net.serviceExecutor": "a\nsecurity.keyFile: /b"}), "\n")
 	if strings.Contains(lines, "\nsecurity") {
 		t.Errorf("got %s", lines)
 	}

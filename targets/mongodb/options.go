@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -59,7 +59,7 @@ var variables = preset.Table{{Name: tunablesVariable, Value: withoutCPUCaches, D
 // With the default of a minute, few runs would recover from any checkpoint but the first.
 var checkpointSetting = harness.Setting{Name: "checkpoints", Doc: "seconds between two checkpoints", Values: []string{"1"}}
 
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"_id", "members", "members.*", "configsvr", "net.port", "net.bindIp*", "net.tls.*", "net.ssl.*", "net.unixDomainSocket.*", "storage.dbPath",
 		"replication.replSet*", "security.*", "sharding.*", "processManagement.*", "systemLog.destination", "systemLog.path",
@@ -83,7 +83,7 @@ const (
 	usualCatchUp = 25 * time.Second
 )
 
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	election := presets.Duration(electionTimeout, options, time.Millisecond)
 	for _, p := range presets {
 		if value, isSet := options[p.Name]; isSet && p.Timeout && p.Name != electionTimeout && value != p.Value {
@@ -94,7 +94,7 @@ func failover(options harness.Options) time.Duration {
 }
 
 // optionsOf returns the presets and the tuning of a node, with the user's options.
-func optionsOf(m nodes.Member) harness.Options {
+func optionsOf(m nodes.Member) record.Options {
 	all := presets.Values()
 	if interval, isSet := m.Tuning[checkpointSetting.Name]; isSet {
 		all["storage.syncPeriodSecs"] = interval
@@ -107,7 +107,7 @@ const configFile = datastore.Data + "/mongod.conf"
 
 func processes(m nodes.Member) []nodes.Process {
 	options := optionsOf(m)
-	maps.Copy(options, harness.Options{
+	maps.Copy(options, record.Options{
 		"net.bindIpAll":                "true",
 		"net.unixDomainSocket.enabled": "false",
 		"storage.dbPath":               datastore.Data,
@@ -120,7 +120,7 @@ func processes(m nodes.Member) []nodes.Process {
 }
 
 // configLines returns those options that belong in mongod.conf. The server accepts dots for every section but that of the parameters.
-func configLines(options harness.Options) []string {
+func configLines(options record.Options) []string {
 	var keys, parameters []string
 	for _, name := range slices.DeleteFunc(options.Names(), isOfReplicaSet) {
 		if parameter, isParameter := strings.CutPrefix(name, parameterPrefix); isParameter {
@@ -138,7 +138,7 @@ func configLines(options harness.Options) []string {
 // syntax is containers.Target.Syntax.
 func (s setting) syntax(overrides []harness.Override, _ int) []harness.Snippet {
 	var c preset.Configuration
-	options := harness.Options{}
+	options := record.Options{}
 	for _, o := range overrides {
 		if variables.Has(o.Name) {
 			c.AddVariable(o)

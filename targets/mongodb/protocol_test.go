@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/testing/securedtest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/securedtest"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/workloads"
@@ -68,7 +69,7 @@ func TestALoginIsNotSentToAServerWithoutUsers(t *testing.T) {
 func TestAMisspelledSettingIsRefused(t *testing.T) {
 	target := Targets()[0].(containers.Target)
 	containerstest.Need(testtier.System(t), target)
-	target.Spec.Options = harness.Options{"settings.electionTimeoutMilis": "1"}
+	target.Spec.Options = record.Options{"settings.electionTimeoutMilis": "1"}
 	cluster, err := target.Start(containerstest.Within(t, 2*time.Minute), harness.Env{Nodes: 1, Run: "test"})
 	if err == nil {
 		_ = cluster.Stop(t.Context())

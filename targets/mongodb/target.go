@@ -9,7 +9,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -31,7 +32,7 @@ func Targets() []harness.Target {
 	nothing := []harness.Guarantee{harness.Nothing}
 	strongest := []harness.Guarantee{harness.Linearizable, harness.SnapshotIsolation}
 	safest := []string{"mongodb/linearizable"}
-	rollback := map[string]string{harness.LostWrite: rollbacksPage, harness.StaleRead: isolationPage, "dirty read": isolationPage}
+	rollback := map[string]string{consistency.LostWrite: rollbacksPage, consistency.StaleRead: isolationPage, "dirty read": isolationPage}
 
 	all := []setting{{
 		name: "mongodb",
@@ -56,7 +57,7 @@ func Targets() []harness.Target {
 		about: harness.About{
 			Summary:  "causal sessions that read from any member",
 			Promises: []harness.Guarantee{harness.Causal, harness.ReadYourWrites, harness.MonotonicReads, harness.Durable, harness.DefiniteErrors},
-			Source:   causalPage, Documented: map[string]string{harness.StaleRead: manual + "core/read-preference/"},
+			Source:   causalPage, Documented: map[string]string{consistency.StaleRead: manual + "core/read-preference/"},
 		},
 	}, {
 		name: "mongodb/causal-w1", style: style{write: writeconcern.W1(), isCausal: true},

@@ -4,8 +4,9 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/capsize-dev/capsize/targets/internal/parse"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 // request sends a request to the JetStream API once, and decodes the response into result, which may be nil. A nil body is an empty

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 )
 
@@ -81,7 +82,7 @@ func expiryBug() harness.KnownBug {
 		Versions: []string{"2.14.5"}, Guarantee: harness.Durable,
 		Conditions: "a follower restarts with its clock ahead by more than the time to live, and is elected",
 		Realism:    harness.WithRealProcesses,
-		Signature:  harness.Signature{Anomalies: []string{harness.LostWrite}, Faults: []string{"clock"}, Log: "Restored 0 messages for stream"},
+		Signature:  harness.Signature{Anomalies: []string{consistency.LostWrite}, Faults: []string{"clock"}, Log: "Restored 0 messages for stream"},
 	}
 }
 

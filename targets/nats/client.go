@@ -14,7 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -251,7 +251,7 @@ func setField(config *jetstream.StreamConfig, field, value string) error {
 }
 
 // reservedOptions has configuration keys, with their synonyms. A reserved block includes its keys.
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"server_name", "listen", "host", "net", "port", "http", "http_port", "monitor_port", "https", "https_port", "http_base_path", "tls",
 		"accounts", "authorization", "system_account", "system", "no_auth_user", "operator", "log_file", "logfile", "store_dir", "storedir",

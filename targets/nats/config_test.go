@@ -8,15 +8,16 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-func member(options harness.Options) nodes.Member {
+func member(options record.Options) nodes.Member {
 	return nodes.Member{Name: "n2", Names: nodes.Names(3), Cluster: "c", Options: options}
 }
 
 func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
-	m := member(harness.Options{
+	m := member(record.Options{
 		"jetstream.sync_interval": "2m", "ping_interval": "7s", "jetstream.limits.max_ack_pending": "5",
 		"max_payload": "2MB", "server_tags": `["a"]; port: [1]`, "stream.compression": "s2",
 	})
@@ -58,7 +59,7 @@ func TestTuningCannotWeakenSyncAlways(t *testing.T) {
 }
 
 func TestStreamOptions(t *testing.T) {
-	m := member(harness.Options{
+	m := member(record.Options{
 		"stream.compression": "s2", "stream.duplicate_window": "10s", "stream.num_replicas": "1",
 		"stream.allow_direct": "false", "stream.consumer_limits.max_ack_pending": "7",
 	})

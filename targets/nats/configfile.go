@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // block is a map of a server's configuration file, whose keys are case-insensitive. A value is a string, a block or a []any.

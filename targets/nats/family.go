@@ -17,7 +17,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

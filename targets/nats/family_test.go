@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/securedtest"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/testing/securedtest"
 )
 
 func configured(text string) product.Launch {

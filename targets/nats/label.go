@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 )
 
 // The limits of what is decoded, in bytes.

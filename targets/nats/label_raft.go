@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 )
 
 // The subject of a Raft message is this prefix, a verb, a dot, and a group or an inbox.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire/wiretest"
+	"github.com/capsize-dev/capsize/internal/datastore/wire/wiretest"
 )
 
 const serverID = "12345678"

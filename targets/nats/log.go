@@ -10,7 +10,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 // AppendRecord publishes the value, and returns its sequence number in the stream. The message has an ID, which is what NATS requires
@@ -67,7 +66,7 @@ func recordValue(ctx context.Context, message *nats.Msg) int64 {
 	}
 	value, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
-		return substitute.For(ctx, text, 0)
+		return padding.Substitute(ctx, text, 0)
 	}
 	return value
 }

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 )
 
 func TestOnlyAShorterStreamLags(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // codeTTLDisabled is the server's error for a message with a time to live in a stream that allows none.
@@ -69,5 +68,5 @@ func classify(err error) error {
 			return fmt.Errorf("%w: %w", harness.ErrConditionFailed, err)
 		}
 	}
-	return operror.Indeterminate(err)
+	return harness.IndeterminateError(err)
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -183,7 +184,7 @@ func (d *deployment) createStream(ctx context.Context, n *nodes.Node) error {
 		return advice.Refuse("%s cannot create a stream: %v", n.Name(), err).
 			Try(`add "jetstream: enabled" to the account in the server's configuration file, or log in to another account`)
 	}
-	return fmt.Errorf("cannot create the stream %s with %s: %w", stream, harness.Counted(config.Replicas, "replica"), err)
+	return fmt.Errorf("cannot create the stream %s with %s: %w", stream, prose.Counted(config.Replicas, "replica"), err)
 }
 
 // ready returns nil if the stream's leader responds to a read through the node.

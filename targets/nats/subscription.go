@@ -8,8 +8,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/capsize-dev/capsize/targets/internal/feed"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 const (

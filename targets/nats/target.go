@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // AdminCommand is something that an operator asks a running server to do. The faults admin and interrupt run it.
@@ -44,7 +45,7 @@ func (n *Node) Administer(ctx context.Context, command string) (did string, err 
 	names := n.AdminCommands()
 	i := slices.Index(names, command)
 	if i < 0 {
-		return "", harness.NotApplied(harness.NoSuch("unknown admin command", command, names))
+		return "", harness.NotApplied(prose.NoSuch("unknown admin command", command, names))
 	}
 	return n.cluster.spec.Admin[i].Run(ctx, n)
 }

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
-	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
-	"github.com/capsize-dev/capsize/targets/native/disk"
+	"github.com/capsize-dev/capsize/internal/node/clock"
+	"github.com/capsize-dev/capsize/internal/node/disk"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 // linkFaults gives a [Cluster] the methods of harness.Network, harness.Refuser, harness.ClientNetwork, harness.ResponseCutter,

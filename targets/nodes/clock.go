@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/containers/agent/clock"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/node/clock"
 )
 
 // prepareClocks shifts every clock by next to nothing and back. That shows whether it can be done, and stops each

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // DefaultNodes is the number of nodes if neither the user nor the Spec sets one.
@@ -54,7 +55,7 @@ func (c *Cluster) start(ctx context.Context) error {
 }
 
 func (c *Cluster) startProcesses(ctx context.Context) error {
-	c.env.Progress("starting " + harness.Counted(len(c.nodes), "node"))
+	c.env.Progress("starting " + prose.Counted(len(c.nodes), "node"))
 	if c.spec.Admit != nil {
 		return c.startInTurn(ctx)
 	}

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/node/damage"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 	"github.com/capsize-dev/capsize/internal/text/prose"
-	"github.com/capsize-dev/capsize/targets/internal/damage"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
 )
 
 var _ harness.DiskDamager = (*Node)(nil)

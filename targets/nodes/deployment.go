@@ -10,7 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/sdk"
+	"github.com/capsize-dev/capsize/internal/owntests/sdk"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // deployment is what the roles of a cluster share: the host, the network and the lifetime.
@@ -131,7 +132,7 @@ func (d *deployment) deploy(ctx context.Context, job Job) error {
 	if job.Spec.Project != nil {
 		makeNodes, start = d.makeProjectNodes, d.startProject
 	}
-	d.env.Progress("preparing " + harness.Counted(len(d.everyNode()), "node"))
+	d.env.Progress("preparing " + prose.Counted(len(d.everyNode()), "node"))
 	return inOrder(ctx, makeNodes, d.connectInjectors, d.prepareMoves, start, d.syncDisks, d.syncSharedDisk, d.prepareClocks, d.surveyAtStart)
 }
 

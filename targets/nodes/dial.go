@@ -11,7 +11,7 @@ import (
 	"syscall"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/caller"
+	"github.com/capsize-dev/capsize/internal/datastore/httpcall"
 )
 
 // This file connects to nodes, and tells capsize's own failures to connect from theirs.
@@ -21,7 +21,7 @@ import (
 func (n *Node) dial(ctx context.Context, address string) (net.Conn, error) {
 	if n.simulated == nil {
 		var release func()
-		ctx, release = caller.Rejoin(ctx)
+		ctx, release = httpcall.RejoinCaller(ctx)
 		defer release()
 	}
 	return n.cluster.host.Dial(ctx, address)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/caller"
+	"github.com/capsize-dev/capsize/internal/datastore/httpcall"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -71,7 +71,7 @@ func TestADetachedDialEndsWithItsRequest(t *testing.T) {
 	request, abandon := context.WithCancel(t.Context())
 	abandon()
 
-	detached, cancel := context.WithTimeout(context.WithoutCancel(caller.Attach(request)), time.Minute)
+	detached, cancel := context.WithTimeout(context.WithoutCancel(httpcall.AttachCaller(request)), time.Minute)
 	defer cancel()
 	if _, err := node.DialPort(detached, clientPort); !errors.Is(err, context.Canceled) {
 		t.Errorf("the error is %v", err)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/capsize-dev/capsize/internal/contract/disconnect"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/server"
 )
 
 // CanDisconnect returns an error if the kernel does not let the agents end a connection during a response.

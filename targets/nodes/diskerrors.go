@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 var _ harness.DiskFailer = (*Node)(nil)

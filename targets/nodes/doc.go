@@ -2,7 +2,7 @@
 //
 // A [Spec] contains the command for each node, its ports and its data directory, and functions that check readiness, find the leader
 // and create clients. [Start] creates a [Cluster] from a Spec. A Host creates each node's sandbox and the processes in it. Package
-// targets/containers implements a Host with Docker, and package targets/native implements a Host with Linux namespaces. This package
+// targets/containers implements a Host with Docker, and package internal/runtimes/native implements a Host with Linux namespaces. This package
 // implements the behavior that both runtimes share:
 //
 //   - An agent on each node drops, rejects or delays incoming packets, and can partition the node from its clients (network.go).

@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logs/crash"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/judge/crash"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // quotedFailures remembers what the events of each node have quoted from its log.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/server"
 )
 
 // Examination says what a host can do.

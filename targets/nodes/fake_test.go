@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

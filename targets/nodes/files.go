@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
-	"github.com/capsize-dev/capsize/targets/internal/survey"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/node/survey"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // surveyTimeout is how long a survey of all nodes, or a trial, may take. A busy container engine needs seconds to start a helper.
@@ -201,7 +202,7 @@ func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(co
 
 // describeOutside says which files of the node are outside its disk, and what to change.
 func (n *Node) describeOutside(paths []string) string {
-	files := harness.Listed(paths, 3)
+	files := prose.Listed(paths, 3)
 	switch spec := n.cluster.spec; {
 	case n.surveyed().IsShared(paths[0]):
 		return printable(fmt.Sprintf("the servers write %s, %s", files, n.explainShared(paths[0])))

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/survey"
+	"github.com/capsize-dev/capsize/internal/node/survey"
 )
 
 func (f *fake) SurveyFiles(_ context.Context, node, _ string, _ survey.Request) (survey.Result, error) {

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
-	"github.com/capsize-dev/capsize/targets/native/disk"
+	"github.com/capsize-dev/capsize/internal/node/disk"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 )
 
 var _ harness.DiskHanger = (*Node)(nil)

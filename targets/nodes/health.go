@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 )
 
 // healthChecks is what the health check of a container has shown, where no engine runs it. Only the start of another one depends on it.

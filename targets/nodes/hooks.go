@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // runHooks runs the hooks of one key of a Compose file, until one fails. Their output goes to KEY.log in the node's directory. Outside

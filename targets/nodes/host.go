@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
-	"github.com/capsize-dev/capsize/targets/internal/childcrash"
-	"github.com/capsize-dev/capsize/targets/internal/sdk"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/node/childcrash"
+	"github.com/capsize-dev/capsize/internal/owntests/sdk"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 )
 
 // Host runs the nodes of one cluster, and is all that differs between the ways to run nodes. It makes a [Place] for each

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // startInTurn starts the nodes of a cluster that forms by joining: each one when Spec.Admit has succeeded for the one before.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // giveUp ends a wait with its latest error. If a replica is behind, the event quotes what its log says about the replication.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
-	"github.com/capsize-dev/capsize/targets/internal/resolver"
+	"github.com/capsize-dev/capsize/internal/node/resolver"
+	"github.com/capsize-dev/capsize/internal/node/server"
+	"github.com/capsize-dev/capsize/internal/text/listening"
 )
 
 // portLister is a host that knows on which ports a node accepts connections from other nodes.

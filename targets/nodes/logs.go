@@ -15,8 +15,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/capsize-dev/capsize/internal/logs/crash"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/judge/crash"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // tailLines is how many lines of a log an error message quotes.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/capsize-dev/capsize/internal/contract/relocation"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
-	"github.com/capsize-dev/capsize/targets/internal/resolver"
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/node/resolver"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 // This file gives nodes other addresses. capsize's own connections keep going to a node's first address, which the host forwards.
@@ -82,13 +82,13 @@ func (n *Node) hasHadAddress(host string) bool {
 }
 
 // Mover returns what changes the node's address, or why that cannot change. The result's type is not part of the API.
-func (n *Node) Mover() (relocation.Mover, error) {
+func (n *Node) Mover() (harness.NodeMover, error) {
 	c := n.cluster
 	switch {
 	case c.spec.CannotMove != "":
-		return nil, relocation.Fixed{Reason: c.spec.CannotMove}
+		return nil, harness.FixedAddress{Reason: c.spec.CannotMove}
 	case n.hasStaticAddress():
-		return nil, relocation.Fixed{Reason: "its address is fixed in the Compose file, so others may be configured with it"}
+		return nil, harness.FixedAddress{Reason: "its address is fixed in the Compose file, so others may be configured with it"}
 	case c.spec.Project != nil && slices.ContainsFunc(c.spec.Project.Networks, func(w project.Network) bool { return w.HasIPv6 }):
 		return nil, errors.New("the project has an IPv6 network, and capsize changes only IPv4 addresses")
 	case !c.env.NodesMove:

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/containers/agent"
+	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 )
 
 // network holds the network faults in force. The agent of the receiving node applies the faults of a link. A change

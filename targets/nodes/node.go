@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 // Node is a member of a [Cluster]: a place with an address, and its processes. Its methods may be called at any

@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/text/listening"
 )
 
 // Observe returns what a node is doing. A simulation does not tell whom it has contacted. The result's type is not part of the API.

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // explainOptions adds the server's complaint and advice to an error, if a node with options has exited during startup.
@@ -45,7 +45,7 @@ var complaint = regexp.MustCompile(`(?i)error|fatal|invalid|unknown|unrecognized
 const maxComplaint = 500
 
 // findComplaint returns the first error message in a log that names an option or quotes its value, and the name of that option.
-func findComplaint(log string, options harness.Options) (name, line string) {
+func findComplaint(log string, options record.Options) (name, line string) {
 	// Servers print names in their own spelling.
 	fold := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "-", "_")) }
 	for line := range strings.Lines(log) {

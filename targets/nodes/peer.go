@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/nodes/router"
+	"github.com/capsize-dev/capsize/internal/node/router"
 )
 
 // reconnectInterval is the pause between two attempts to reach a peer that is unreachable.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/nodes/router"
+	"github.com/capsize-dev/capsize/internal/node/router"
 )
 
 // partitionedHost has routers that take half a second to give up on n2 while it is partitioned.

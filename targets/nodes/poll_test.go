@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 )
 
 func TestAReplicaThatStaysBehindIsRecorded(t *testing.T) {

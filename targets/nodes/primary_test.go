@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 )
 
 func TestAPairKeepsItsLeaderWhileTheReplicaRestarts(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"net/http"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/httpcall"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/httpcall"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // Protocol is how to talk to a server of which nothing else is known.

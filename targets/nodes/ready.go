@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 const (
@@ -116,7 +117,7 @@ func (c *Cluster) ready(ctx context.Context, check func(context.Context, *Node) 
 	var mu sync.Mutex
 	var first error
 	up := 0
-	c.env.Progress(fmt.Sprintf("0 of %s ready", harness.Counted(len(c.nodes), "node")))
+	c.env.Progress(fmt.Sprintf("0 of %s ready", prose.Counted(len(c.nodes), "node")))
 	waiting, giveUp := context.WithCancel(ctx) // the others may wait for one that has ended
 	defer giveUp()
 	if err := inParallel(c.nodes, func(n *Node) error {
@@ -129,7 +130,7 @@ func (c *Cluster) ready(ctx context.Context, check func(context.Context, *Node) 
 			return err
 		}
 		up++
-		c.env.Progress(fmt.Sprintf("%d of %s ready", up, harness.Counted(len(c.nodes), "node")))
+		c.env.Progress(fmt.Sprintf("%d of %s ready", up, prose.Counted(len(c.nodes), "node")))
 		return nil
 	}); err != nil {
 		return first

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/nodes/router"
+	"github.com/capsize-dev/capsize/internal/node/router"
 )
 
 // A router follows a new leader soon after its node.

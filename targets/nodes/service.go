@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/containers/agent/server"
+	"github.com/capsize-dev/capsize/internal/node/server"
 )
 
 // Project returns the cluster's Compose project, or nil. Its type is not part of the API.

@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/internal/resolver"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/node/resolver"
 )
 
 // sparesPerNode is how many addresses a node takes in turn. It never returns to its first one, which most caches have.

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 )
 
 func TestSparesStayInTheirSubnetAndAvoidWhatIsTaken(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // stopTimeout is how long a process may take to exit after its stop signal, as with docker stop.
@@ -72,5 +73,5 @@ func (n *Node) markForced(process string, waited time.Duration) {
 		return
 	}
 	n.cluster.env.Event(harness.Event{Kind: harness.Noticed, Node: n.name, Text: fmt.Sprintf(
-		"process %s on %s was killed because it was still running %s after the stop signal", process, n.name, harness.HowLong(waited))})
+		"process %s on %s was killed because it was still running %s after the stop signal", process, n.name, prose.HowLong(waited))})
 }

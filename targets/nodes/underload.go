@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // rejoinTimeout is about twice as long as Redis Sentinel needs to demote a former primary and copy the data to it.
@@ -45,7 +45,7 @@ func (c *Cluster) awaitRejoined(ctx context.Context) {
 		return
 	}
 	c.unjoinedRoles.Store(c.role, nil)
-	c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, harness.HowLong(rejoinTimeout), progress.Latest())
+	c.nodes[0].note("%s was not replicating after a wait of %s: %v", c.role, prose.HowLong(rejoinTimeout), progress.Latest())
 }
 
 // unreadyError is the error of a node that kept running, or kept being restarted, without becoming ready.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/targets/internal/injector"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
 // This file is about the volumes that several containers of a Compose project mount.

@@ -14,14 +14,14 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/watched"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
 // conn is a sqlclient.Conn.
 type conn struct {
 	*pgconn.PgConn
-	socket *watched.Conn // nil if the driver chooses among servers
+	socket *parse.WatchedConn // nil if the driver chooses among servers
 }
 
 // configure returns the settings for connections to some hosts. None comes from the environment or from ~/.pgpass.
@@ -50,7 +50,7 @@ func connect(ctx context.Context, dial nodes.Dialer, a nodes.Access, security *t
 		}
 		return dial(ctx)
 	}
-	socket := new(watched.Conn)
+	socket := new(parse.WatchedConn)
 	config.AfterNetConnect = func(_ context.Context, _ *pgconn.Config, secured net.Conn) (net.Conn, error) {
 		socket.Conn = secured
 		return socket, nil

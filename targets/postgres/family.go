@@ -15,8 +15,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -204,7 +205,7 @@ func patroniFailover(ctx context.Context, api nodes.Dialer) (time.Duration, erro
 		return 0, fmt.Errorf("cannot read Patroni's configuration: %w", err)
 	}
 
-	timeouts := harness.Options{}
+	timeouts := record.Options{}
 	for _, timeout := range patroniTimeouts {
 		timeouts[timeout.Name] = timeout.Default
 		if value := config[timeout.Name]; value != nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
 )
 
 // client adds advisory locks to the calls of every datastore that speaks SQL.

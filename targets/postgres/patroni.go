@@ -13,10 +13,11 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
 	"github.com/capsize-dev/capsize/targets/etcd"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 const patroniPort = 8008
@@ -28,7 +29,7 @@ const replicationModes = "https://patroni.readthedocs.io/en/latest/replication_m
 
 // failover returns how long the leader lock lasts, plus the time until a successor has served writes. The successor may have to retry a
 // request to etcd. It needs one cycle to promote itself, and another to choose a synchronous standby.
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	seconds := func(name string) time.Duration {
 		return patroniTimeouts.Duration(name, canonicalOptions(options), time.Second)
 	}

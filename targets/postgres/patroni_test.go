@@ -3,7 +3,7 @@ package postgres
 import (
 	"testing"
 
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore"
 )
 
 func TestPatroniGivesUpOnlyIfEtcdFailsAtItsStart(t *testing.T) {

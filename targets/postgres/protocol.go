@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/sqlcluster"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
+	"github.com/capsize-dev/capsize/internal/datastore/sqlcluster"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 // Protocol is how to talk to any server that speaks the protocol of PostgreSQL. Transactions are serializable, and the

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // hasRepmgr reports whether the server has loaded the library that repmgrd needs. A login that may not read that setting still sees

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/securedtest"
+	"github.com/capsize-dev/capsize/internal/testing/securedtest"
 )
 
 func TestRepmgrFailover(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/datastore/sqlclient"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/sqlclient"
 )
 
 const port = 5432

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -32,7 +33,7 @@ func TestStandbyReads(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	target, err := plain.WithOptions(harness.Options{standbyNames: "ANY 2 (*)", "max_standby_streaming_delay": "0"})
+	target, err := plain.WithOptions(record.Options{standbyNames: "ANY 2 (*)", "max_standby_streaming_delay": "0"})
 	must(nil, err)
 	cluster := containerstest.Start(t, target)
 	ctx := containerstest.Within(t, time.Minute)

@@ -4,7 +4,8 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 )
 
 // serverSyntax implements containers.Target.Syntax for a server without Patroni.
@@ -36,8 +37,8 @@ func patroniSyntax(overrides []harness.Override, _ int) []harness.Snippet {
 }
 
 // splitOverrides separates what belongs in a configuration file from the rest.
-func splitOverrides(overrides []harness.Override) (inFile harness.Options, others preset.Configuration) {
-	inFile = harness.Options{}
+func splitOverrides(overrides []harness.Override) (inFile record.Options, others preset.Configuration) {
+	inFile = record.Options{}
 	for _, o := range overrides {
 		switch {
 		case o.Name == isolationOption:

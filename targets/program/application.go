@@ -10,16 +10,17 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
-	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
+	"github.com/capsize-dev/capsize/internal/clients/template"
+	"github.com/capsize-dev/capsize/internal/compose/inspect"
+	"github.com/capsize-dev/capsize/internal/compose/starterplan"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/host/inputfile"
+	"github.com/capsize-dev/capsize/internal/text/listening"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
-	"github.com/capsize-dev/capsize/targets/program/internal/template"
 )
 
 // recognizeApplication sets the application and its roles, unless the clients connect to a datastore.
@@ -72,7 +73,7 @@ func (t *composeTarget) namesFormerRole(services harness.Roles) bool {
 // leaderProtocol returns the protocol in which a replicated dependency is asked for its leader.
 func leaderProtocol(name string) (nodes.Protocol, error) {
 	all := slices.DeleteFunc(slices.Clone(builtin.Protocols()), func(p nodes.Protocol) bool { return !inspect.ReportsLeader(p) })
-	return harness.Find("protocol", name, all, func(p nodes.Protocol) string { return p.Name })
+	return prose.Find("protocol", name, all, func(p nodes.Protocol) string { return p.Name })
 }
 
 func checkListeners(listeners []inspect.Listener) error {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
+	"github.com/capsize-dev/capsize/internal/compose/starterplan"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )

@@ -12,8 +12,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 func TestMistakesAboutJoiningAndFilesAreRefused(t *testing.T) {

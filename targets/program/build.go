@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // buildRoles builds the server of each role that needs one. names and targets describe the roles, in the same order.
@@ -33,7 +34,7 @@ func buildRoles(ctx context.Context, runtime string, progress func(string), name
 
 // keysOf maps the keys that a role's own target has in harness.Servers to those that they have in the whole cluster.
 func keysOf(role string) map[string]string {
-	return map[string]string{"": role, harness.UpgradedServer(""): harness.UpgradedServer(role), harness.BuiltClient(""): harness.BuiltClient(role)}
+	return map[string]string{"": role, record.UpgradedServer(""): record.UpgradedServer(role), record.BuiltClient(""): record.BuiltClient(role)}
 }
 
 // withImage is a built-in target whose role names another image.

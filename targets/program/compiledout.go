@@ -10,12 +10,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/compose/inspect"
+	"github.com/capsize-dev/capsize/internal/compose/serviceimage"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/owntests/sdk"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/sdk"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/inspect"
-	"github.com/capsize-dev/capsize/targets/program/internal/serviceimage"
 )
 
 // compiledOut has the results of [findCompiledOut] by [scannedKey], because each run of a search builds its target again.

@@ -7,10 +7,11 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/node/hub"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/native/hub"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // maxConfigSize limits all files of a node together. They travel to a native node in one message of its agent.
@@ -44,7 +45,7 @@ func (np *nodePlan) checkConfig() error {
 	}
 
 	if size > maxConfigSize {
-		return advice.Refuse("the plan's files have %s, but may have at most %s", harness.Size(int64(size)), harness.Size(maxConfigSize)).
+		return advice.Refuse("the plan's files have %s, but may have at most %s", prose.Size(int64(size)), prose.Size(maxConfigSize)).
 			Try("keep large files on your machine, and name them as {here}/FILE")
 	}
 	return nil

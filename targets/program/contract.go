@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/valuerange"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 // Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.

@@ -15,13 +15,14 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients/discover"
+	"github.com/capsize-dev/capsize/internal/compose/detect"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
+	"github.com/capsize-dev/capsize/internal/text/listening"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/detect"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // Discovery is what [Discover] has found out about a server. Its texts may quote the server, and contain no secrets.
@@ -121,7 +122,7 @@ func (e *explorer) explore(ctx context.Context) (err error) {
 	timeout := cmp.Or(p.StartTimeout, discoveryTimeout)
 	spec := e.specOf(ctx, env, timeout)
 
-	e.progress("starting " + harness.Counted(e.Nodes, "node"))
+	e.progress("starting " + prose.Counted(e.Nodes, "node"))
 	e.host = native.New()
 	e.protocols = map[int]string{}
 	starting, cancel := context.WithTimeout(ctx, timeout)

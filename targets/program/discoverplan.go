@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/capsize-dev/capsize/internal/clients/discover"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/listening"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
-	"github.com/capsize-dev/capsize/targets/program/internal/discover"
 )
 
 // builtInAPI is what a search finds in a server that has capsize's own requests. Without templates, it can use all workloads.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/projectdir"
-	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/internal/node/hub"
 )
 
 // usualPath is where the shell of a node looks for programs, after the folders of those that the commands name.

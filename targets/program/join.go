@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 var aboutJoining = regexp.MustCompile(`(^|[^$])\{(joiners|founder):`)

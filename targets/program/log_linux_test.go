@@ -7,9 +7,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 func runLogPlan(t *testing.T, p plans.Plan) (harness.Results, error) {

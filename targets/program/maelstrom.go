@@ -5,12 +5,12 @@ import (
 	"errors"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/internal/deploy/bridge"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/clients/maelstrom"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/node/bridge"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
-	"github.com/capsize-dev/capsize/targets/program/internal/maelstrom"
 )
 
 // maelstromRate is the default number of operations per second. Each read of a set returns all elements, and many nodes gossip

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/host/projectdir"
-	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/internal/node/hub"
 )
 
 // Nodes cannot see home directories. An interpreted program needs more of them than the files that its command names: the other files of

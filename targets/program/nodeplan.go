@@ -9,22 +9,23 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
+	"github.com/capsize-dev/capsize/internal/compose/checks"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/node/hub"
+	"github.com/capsize-dev/capsize/internal/node/spawner"
+	"github.com/capsize-dev/capsize/internal/runtimes/gobuild"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/gobuild"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
-	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/checks"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
-	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
 // nodePlan is what a plan says about its nodes apart from how their servers start: the clients, a user's client program, the scripts and
@@ -96,7 +97,7 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 	about.Runtimes = runtimes
 	about.Prototype = nodes.Spec{}.Prototype
 	about.Failover = np.plan.Failover
-	about.Invariants = checks.Invariants(np.plan, loginOf(np.clients.Access()))
+	about.Invariants = checks.Invariants(np.plan, loginOf(np.clients.Access()), builtin.Protocols())
 	if len(np.plan.Calls) == 0 && len(np.promises) > 0 && np.promises[0].Includes(harness.ReadUncommitted) {
 		about.Recommended.Workload = "list-append"
 	}
@@ -160,7 +161,7 @@ func (np *nodePlan) texts() []string {
 
 func (np *nodePlan) readPromises() error {
 	for word := range strings.FieldsSeq(strings.ReplaceAll(np.plan.Promises, ",", " ")) {
-		if err := harness.CheckGuarantee(harness.Guarantee(word)); err != nil {
+		if err := consistency.CheckGuarantee(harness.Guarantee(word)); err != nil {
 			return advice.Refuse("invalid promises: %v", err).Tryf("%s", cmdline.New("list", "guarantees"))
 		}
 		np.promises = append(np.promises, harness.Guarantee(word))

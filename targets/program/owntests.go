@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

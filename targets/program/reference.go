@@ -2,9 +2,9 @@ package program
 
 import (
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/internal/text/reference"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
 )
 
 // Reference describes the datastores that a plan can name, and the system calls of a simulated server. It is exported only for the

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
 )
 

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/text/listening"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/internal/listening"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 // startupFailure is the error of a node whose process was started, but exited or never became ready.

@@ -10,8 +10,8 @@ import (
 	"testing/fstest"
 
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
 )
 
 type loggedFailure struct {

@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/targets/native/hub"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
+	"github.com/capsize-dev/capsize/internal/node/hub"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // checkNodeNames returns an error if a name could mean two things, as app1 does with the roles app and app1.
@@ -97,7 +98,7 @@ func (r *rolePlaceholders) repeat(role harness.Role, text string) []string {
 func (r *rolePlaceholders) checkSpelling(text string) error {
 	for _, found := range anyName.FindAllStringSubmatch(text, -1) {
 		word := found[1]
-		near := harness.Nearest(word, r.names)
+		near := prose.Nearest(word, r.names)
 		if found[0][0] != '$' && near != "" && !plankey.IsPlaceholder(word) {
 			return advice.Refuse("unknown placeholder %s", found[0]).Try("if you mean the role, write {" + near + "} or {" + near + ":TEXT}")
 		}

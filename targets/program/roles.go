@@ -10,11 +10,12 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -143,7 +144,7 @@ func (s *roleSet) SecretVariables() []string { return s.variables }
 // About describes the role that speaks, with the runtimes, settings and timing that the other roles need.
 func (s *roleSet) About() harness.About {
 	about := s.speaker.About()
-	about.Summary = "your own servers, in " + harness.Counted(len(s.roles), "role")
+	about.Summary = "your own servers, in " + prose.Counted(len(s.roles), "role")
 	about.Runtimes = runtimesOf(s.roles)
 	about.Failover = s.plan.Failover
 	about.Settings = nil

@@ -13,11 +13,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/etcd"
 	"github.com/capsize-dev/capsize/targets/lww"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/postgres"
 	"github.com/capsize-dev/capsize/targets/redis"

@@ -13,12 +13,13 @@ import (
 	"github.com/kballard/go-shellquote"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/native/hub"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/node/hub"
+	"github.com/capsize-dev/capsize/internal/node/spawner"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
-	"github.com/capsize-dev/capsize/targets/program/spawner"
 )
 
 // The processes of a node.
@@ -81,7 +82,7 @@ func (t *target) executableOf(server nodes.Process) string {
 
 // specWith describes nodes that run a server, and the spawner of a user's clients if the plan has those.
 func (np *nodePlan) specWith(server func(nodes.Member, named) nodes.Process, files named, env harness.Env) nodes.Spec {
-	client := env.Servers[harness.BuiltClient("")]
+	client := env.Servers[record.BuiltClient("")]
 	if client.Supervision != nil && np.hasImages() {
 		files.files = append(files.files, client.Supervision.Program)
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
 
 // stopSignals are the signals that servers use for an orderly shutdown.

@@ -6,8 +6,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/targets/internal/gobuild"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/runtimes/gobuild"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -37,7 +38,7 @@ func (r buildRequest) prepareForSimulation(ctx context.Context, progress func(st
 // simulatedSpec describes the nodes in the simulation runtime.
 func (t *target) simulatedSpec(env harness.Env) nodes.Spec {
 	files := filesNamedBy(t.arguments(env.Nodes))
-	for _, key := range []string{harness.BuiltClient(""), ""} {
+	for _, key := range []string{record.BuiltClient(""), ""} {
 		if s := env.Servers[key].Supervision; s != nil {
 			files.files = append(files.files, s.Shown...)
 			files.path = s.SearchPath

@@ -11,19 +11,20 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/clients"
+	"github.com/capsize-dev/capsize/internal/clients/placeholder"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/runtimes/gobuild"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
+	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/gobuild"
-	"github.com/capsize-dev/capsize/targets/internal/lockstep"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
-	"github.com/capsize-dev/capsize/targets/program/internal/clients"
-	"github.com/capsize-dev/capsize/targets/program/internal/placeholder"
 )
 
 // target is a server that starts from a command or from an image.
@@ -209,7 +210,7 @@ func (t *target) specFor(env harness.Env) (nodes.Spec, error) {
 // versionSpec is specFor without the upgrade.
 func (t *target) versionSpec(env harness.Env) (nodes.Spec, error) {
 	server := env.Servers[""].Path
-	client := env.Servers[harness.BuiltClient("")].Path
+	client := env.Servers[record.BuiltClient("")].Path
 	isSimulated := env.Runtime == harness.VirtualRuntime
 	if (t.source != nil || isSimulated || t.isImage() && env.Runtime == harness.NativeRuntime) && server == "" || t.clientSource != nil && client == "" {
 		return nodes.Spec{}, fmt.Errorf("cannot start %s, because it has not been built: set Env.Servers to the result of harness.Build", t.name)

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/compose/detect"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/internal/builtin"
-	"github.com/capsize-dev/capsize/targets/internal/detect"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -8,11 +8,12 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/node/hub"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/native/hub"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -158,8 +159,8 @@ func (t *target) versionName(p plans.Plan, other *target) string {
 func (t *target) withUpgrade(spec nodes.Spec, env harness.Env) (nodes.Spec, error) {
 	next := *t.next
 	next.clients = t.clients // those of Maelstrom nodes were created for this run
-	client := harness.BuiltClient("")
-	env.Servers = harness.Servers{"": env.Servers[harness.UpgradedServer("")], client: env.Servers[client]}
+	client := record.BuiltClient("")
+	env.Servers = harness.Servers{"": env.Servers[record.UpgradedServer("")], client: env.Servers[client]}
 	nextSpec, err := next.versionSpec(env)
 	if err != nil {
 		return nodes.Spec{}, err

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -46,5 +46,5 @@ func (b *brokers) churn(ctx context.Context, n *nodes.Node) (did string, err err
 	if err != nil {
 		return "", fmt.Errorf("cannot remove %s: %v", queue, err)
 	}
-	return fmt.Sprintf("purged %s from the queue %s, and deleted it", harness.Counted(purged, "message"), queue), nil
+	return fmt.Sprintf("purged %s from the queue %s, and deleted it", prose.Counted(purged, "message"), queue), nil
 }

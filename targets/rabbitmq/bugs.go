@@ -1,6 +1,9 @@
 package rabbitmq
 
-import "github.com/capsize-dev/capsize/harness"
+import (
+	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
+)
 
 const evidence = "docs/evidence/datastores.md"
 
@@ -31,7 +34,7 @@ func knownBugs() []harness.KnownBug {
 		Conditions: "all nodes lose power or are killed within seconds of a queue's declaration",
 		Realism:    harness.WithRealProcesses,
 		Signature: harness.Signature{
-			Anomalies: []string{harness.LostWrite, "unreadable key", "no recovery"}, Faults: []string{"unplug", "kill", "move"},
+			Anomalies: []string{consistency.LostWrite, "unreadable key", "no recovery"}, Faults: []string{"unplug", "kill", "move"},
 			Log: "name_not_registered",
 		},
 	}}

@@ -10,9 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
-	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/watched"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -28,7 +27,7 @@ type Client struct {
 
 // session is a channel on a connection of its own.
 type session struct {
-	raw      *watched.Conn
+	raw      *parse.WatchedConn
 	conn     *amqp.Connection
 	channel  *amqp.Channel    // nil until it is open
 	returned chan amqp.Return // the messages that no queue took; the broker confirms these, too
@@ -55,7 +54,7 @@ func (c *Client) try(ctx context.Context, do func(*session) error) error {
 		if err != nil {
 			return err
 		}
-		c.session = &session{raw: &watched.Conn{Conn: raw}, declared: map[string]bool{}}
+		c.session = &session{raw: &parse.WatchedConn{Conn: raw}, declared: map[string]bool{}}
 	}
 	s := c.session
 	defer context.AfterFunc(ctx, func() { _ = s.raw.Close() })()

@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // defaultTickTime is the broker's own default, in seconds.
@@ -29,7 +30,7 @@ func family() *product.Family {
 			Promises:    []harness.Guarantee{harness.Durable},
 			Source:      quorumQueues,
 			KnownBugs:   knownBugs(),
-			Failover:    failover(harness.Options{tickTime: defaultTickTime}),
+			Failover:    failover(record.Options{tickTime: defaultTickTime}),
 			Recommended: harness.Recommendation{Workload: "unordered-queue", Rate: 50, OpTimeout: 2 * time.Second},
 		},
 		CannotWipe: cannotWipe,
@@ -84,7 +85,7 @@ func failoverOf(l product.Launch) time.Duration {
 	if match := tickTimeArgument.FindStringSubmatch(l.Env["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"]); match != nil {
 		seconds = match[1]
 	}
-	return failover(harness.Options{tickTime: seconds})
+	return failover(record.Options{tickTime: seconds})
 }
 
 // dataOf returns the directory of the node's database, and that of the quorum queues if it is configured separately.

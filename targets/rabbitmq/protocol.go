@@ -10,8 +10,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

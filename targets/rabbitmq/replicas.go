@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

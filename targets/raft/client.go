@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/operror"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
 )
 
@@ -65,7 +64,7 @@ func (r response) err() error {
 	case r.Outcome == notApplied:
 		return fmt.Errorf("%w: %s", harness.ErrNotApplied, r.Error)
 	default:
-		return operror.Indeterminate(errors.New(r.Error))
+		return harness.IndeterminateError(errors.New(r.Error))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/virtual"
 )

@@ -8,6 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
@@ -27,7 +28,7 @@ func TestNoFaultGetsTheCorrectTargetAccused(t *testing.T) {
 			if res.Verdict == harness.Invalid || res.Verdict == harness.Error {
 				t.Errorf("%s: %s", res.Verdict, res.Reason)
 			}
-			wasHealed := func(f harness.FaultResult) bool { return f.State == string(history.Healed) }
+			wasHealed := func(f record.FaultResult) bool { return f.State == string(history.Healed) }
 			if res.Ops.OK == 0 || !slices.ContainsFunc(res.Faults, wasHealed) {
 				t.Errorf("the run tested nothing: %d operations succeeded, and the faults were %+v", res.Ops.OK, res.Faults)
 			}

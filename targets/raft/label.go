@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 )
 
 // newLabeler returns a labeler for a connection between two nodes. The preface says which protocol follows it.

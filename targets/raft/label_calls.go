@@ -6,7 +6,7 @@ import (
 	"net/rpc"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 )
 
 // forwardedCalls labels the requests that a node forwards to the leader. net/rpc sends each header and each body as a gob value.

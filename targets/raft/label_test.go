@@ -6,7 +6,7 @@ import (
 	"net/rpc"
 	"testing"
 
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire/wiretest"
+	"github.com/capsize-dev/capsize/internal/datastore/wire/wiretest"
 )
 
 // gobWriter returns a function that encodes values as the next part of one stream.

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/targets/local"
 )
 
@@ -83,14 +85,14 @@ func optionNames() []string {
 // configured is a target with options. Like the settings, such as raft/reads=leader, they are flags of the service.
 type configured struct {
 	target
-	options harness.Options
+	options record.Options
 }
 
 // WithOptions returns the target with more flags for its nodes.
-func (t target) WithOptions(options harness.Options) (harness.Target, error) {
+func (t target) WithOptions(options record.Options) (harness.Target, error) {
 	for _, name := range options.Names() {
 		if !slices.Contains(optionNames(), name) {
-			return nil, advice.Refuse("unknown option %q of %s%s", name, t.name, harness.DidYouMean(name, optionNames())).
+			return nil, advice.Refuse("unknown option %q of %s%s", name, t.name, prose.DidYouMean(name, optionNames())).
 				Try("use one of: " + strings.Join(optionNames(), ", "))
 		}
 		if count, err := strconv.Atoi(options[name]); err == nil && count < 1 { // the service would use its default instead
@@ -121,7 +123,7 @@ func promisesFor(reads Reads) []harness.Guarantee {
 	if reads == Consensus {
 		name = Service
 	}
-	setting, _ := harness.Find("target", name, Targets(), harness.Target.Name) // there is one for each valid value
+	setting, _ := prose.Find("target", name, Targets(), harness.Target.Name) // there is one for each valid value
 	return harness.AboutOf(setting).Promises
 }
 

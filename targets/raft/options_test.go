@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 func TestOptionsAreChecked(t *testing.T) {
@@ -32,7 +33,7 @@ func TestOptionsTakeEffectOrAreRefused(t *testing.T) {
 	if got := (tuning{election: 20 * heartbeatTimeout}).scaled(rpcTimeout); got != 20*rpcTimeout {
 		t.Errorf("with a long election timeout, an RPC times out after %v", got)
 	}
-	if _, err := (target{name: Service}).WithOptions(harness.Options{"kept": "0"}); !errors.Is(err, harness.ErrRefused) {
+	if _, err := (target{name: Service}).WithOptions(record.Options{"kept": "0"}); !errors.Is(err, harness.ErrRefused) {
 		t.Errorf("kept=0: %v", err)
 	}
 }

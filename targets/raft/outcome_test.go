@@ -14,7 +14,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
 )
 
 // One wrong "not applied" is a false alarm: every error of the library is classified here by name, and whatever is

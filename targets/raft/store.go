@@ -23,9 +23,9 @@ type store struct {
 	// held during a sync.
 	busy  chan struct{}
 	file  file
-	size  int64             // of the file, without a write that failed
-	votes map[string]record // the last of each key
-	last  *snapshotRecord   // nil if there is no snapshot
+	size  int64                 // of the file, without a write that failed
+	votes map[string]diskRecord // the last of each key
+	last  *snapshotRecord       // nil if there is no snapshot
 	// snapshotIndex is the last index of that snapshot. Reading it does not wait for the disk.
 	snapshotIndex atomic.Uint64
 	// stores is told the last of the entries before they are added, and removes the first index that the leader has another entry for.
@@ -33,8 +33,8 @@ type store struct {
 	removes func(from uint64)
 }
 
-// record is a line of the file: an entry of the log, a value of the library's under a key, or a snapshot.
-type record struct {
+// diskRecord is a line of the file: an entry of the log, a value of the library's under a key, or a snapshot.
+type diskRecord struct {
 	Entry    *hraft.Log      `json:",omitempty"`
 	Key      string          `json:",omitempty"`
 	Value    []byte          `json:",omitempty"`
@@ -52,7 +52,7 @@ const storeName = "raft"
 // openStore reads the file. It drops a last line that a crash has cut short.
 func openStore(d disk, fail func(error)) (*store, error) {
 	s := &store{
-		InmemStore: hraft.NewInmemStore(), disk: d, fail: fail, busy: make(chan struct{}, 1), votes: map[string]record{},
+		InmemStore: hraft.NewInmemStore(), disk: d, fail: fail, busy: make(chan struct{}, 1), votes: map[string]diskRecord{},
 	}
 	var err error
 	if s.file, err = d.Open(storeName); err != nil {
@@ -65,7 +65,7 @@ func openStore(d disk, fail func(error)) (*store, error) {
 			err = s.file.Truncate(s.size)
 			break
 		}
-		var r record
+		var r diskRecord
 		if err = json.Unmarshal(line, &r); err == nil {
 			s.remember(r)
 			s.size += int64(len(line)) + 1
@@ -78,7 +78,7 @@ func openStore(d disk, fail func(error)) (*store, error) {
 }
 
 // remember keeps a record in memory.
-func (s *store) remember(r record) {
+func (s *store) remember(r diskRecord) {
 	switch {
 	case r.Entry != nil:
 		_ = s.InmemStore.StoreLog(r.Entry) // this store cannot fail
@@ -96,7 +96,7 @@ func (s *store) remember(r record) {
 	}
 }
 
-func encode(records []record) ([]byte, error) {
+func encode(records []diskRecord) ([]byte, error) {
 	var lines bytes.Buffer
 	to := json.NewEncoder(&lines)
 	for _, r := range records {
@@ -108,7 +108,7 @@ func encode(records []record) ([]byte, error) {
 }
 
 // add returns when the records are safe.
-func (s *store) add(records ...record) error {
+func (s *store) add(records ...diskRecord) error {
 	lines, err := encode(records)
 	if err != nil {
 		return err
@@ -129,14 +129,14 @@ func (s *store) add(records ...record) error {
 }
 
 // StoreLog stores one entry.
-func (s *store) StoreLog(entry *hraft.Log) error { return s.add(record{Entry: entry}) }
+func (s *store) StoreLog(entry *hraft.Log) error { return s.add(diskRecord{Entry: entry}) }
 
 // StoreLogs returns when the entries are safe.
 func (s *store) StoreLogs(entries []*hraft.Log) error {
 	if s.stores != nil && len(entries) > 0 {
 		s.stores(entries[len(entries)-1])
 	}
-	records := make([]record, len(entries))
+	records := make([]diskRecord, len(entries))
 	for i, entry := range entries {
 		records[i].Entry = entry
 	}
@@ -144,14 +144,16 @@ func (s *store) StoreLogs(entries []*hraft.Log) error {
 }
 
 // Set returns when the value is safe.
-func (s *store) Set(key, value []byte) error { return s.vote(record{Key: string(key), Value: value}) }
+func (s *store) Set(key, value []byte) error {
+	return s.vote(diskRecord{Key: string(key), Value: value})
+}
 
 // SetUint64 returns when the number is safe.
 func (s *store) SetUint64(key []byte, n uint64) error {
-	return s.vote(record{Key: string(key), Number: n})
+	return s.vote(diskRecord{Key: string(key), Number: n})
 }
 
-func (s *store) vote(r record) error {
+func (s *store) vote(r diskRecord) error {
 	if err := s.add(r); err != nil {
 		s.fail(fmt.Errorf("persist the term or vote: %w", err))
 	}
@@ -171,17 +173,17 @@ func (s *store) DeleteRange(from, to uint64) error {
 	if s.removes != nil && from > first { // else the log begins behind a snapshot
 		s.removes(from)
 	}
-	var left []record
+	var left []diskRecord
 	for _, r := range s.votes {
 		left = append(left, r)
 	}
 	if s.last != nil {
-		left = append(left, record{Snapshot: s.last})
+		left = append(left, diskRecord{Snapshot: s.last})
 	}
 	for i := first; i <= end; i++ {
 		var entry hraft.Log
 		if (i < from || i > to) && s.GetLog(i, &entry) == nil {
-			left = append(left, record{Entry: &entry})
+			left = append(left, diskRecord{Entry: &entry})
 		}
 	}
 	if err := s.rewrite(left); err != nil {
@@ -191,7 +193,7 @@ func (s *store) DeleteRange(from, to uint64) error {
 }
 
 // rewrite replaces the file, so that a crash leaves either the old one or the new one.
-func (s *store) rewrite(records []record) error {
+func (s *store) rewrite(records []diskRecord) error {
 	lines, err := encode(records)
 	if err != nil {
 		return err
@@ -251,7 +253,7 @@ func (s *sink) Cancel() error { return nil }
 // (hashicorp/raft issue 697).
 func (s *sink) Close() error {
 	s.meta.Size = int64(s.Len())
-	err := s.store.add(record{Snapshot: &snapshotRecord{s.meta, s.Bytes()}})
+	err := s.store.add(diskRecord{Snapshot: &snapshotRecord{s.meta, s.Bytes()}})
 	if err != nil || s.store.asPublished {
 		return err
 	}
@@ -269,7 +271,7 @@ func (s *sink) Close() error {
 		return err
 	}
 	// The library looks for the term of the last entry in the log, and not in the snapshot.
-	return s.store.add(record{Entry: &hraft.Log{Index: s.meta.Index, Term: s.meta.Term, Type: hraft.LogNoop}})
+	return s.store.add(diskRecord{Entry: &hraft.Log{Index: s.meta.Index, Term: s.meta.Term, Type: hraft.LogNoop}})
 }
 
 // List returns the last snapshot.

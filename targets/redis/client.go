@@ -12,9 +12,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/targets/internal/feed"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 )
 
 // Client talks to the primary through a node's router. It sends each command once, unless a server redirects it. If a call

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // After a refusal nothing was applied. After any other error the outcome is indeterminate, in particular if WAIT

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 // fake is a server that speaks Redis' protocol and gives prepared replies.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	known "github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
+	known "github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 )
 
 // persistencePage says that with appendfsync always, a server syncs its append-only file before it replies.

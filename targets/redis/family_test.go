@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	known "github.com/capsize-dev/capsize/targets/internal/product"
+	known "github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // launch returns a launch with variables of the form NAME=VALUE.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	known "github.com/capsize-dev/capsize/targets/internal/product"
+	known "github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 // loginOf implements Family.Login. A flag comes first, because it overrides everything else and the official images read no variable.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 )
 
 // The lock of Redis' documentation for one instance, with a counter for the tokens.

@@ -13,8 +13,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
-	"github.com/capsize-dev/capsize/targets/internal/feed"
+	"github.com/capsize-dev/capsize/internal/datastore/feed"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -76,7 +75,7 @@ func (c *Client) records(ctx context.Context, reply any) (records [][2]int64, er
 		text = padding.Remove(ctx, text)
 		value, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
-			value = substitute.For(ctx, text, 0)
+			value = padding.Substitute(ctx, text, 0)
 		}
 		records = append(records, [2]int64{offset, value})
 	}

@@ -1,6 +1,6 @@
 package redis
 
-import known "github.com/capsize-dev/capsize/targets/internal/product"
+import known "github.com/capsize-dev/capsize/internal/datastore/product"
 
 var notesForUsers = known.Manual{
 	Name: "Redis and Valkey",

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/catchup"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
+	"github.com/capsize-dev/capsize/internal/datastore/catchup"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/internal/datastore"
 )
 
 const (
@@ -60,7 +60,7 @@ func sentinelDirective(name string) string {
 }
 
 // reservedOptions has directives of servers and of sentinels, with their synonyms.
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"port", "bind", "protected-mode", "dir", "daemonize", "logfile", "cluster-enabled", "requirepass", "user", "aclfile",
 		"replicaof", "slaveof", "replica-announce-ip", "slave-announce-ip", "replica-announce-port", "slave-announce-port",
@@ -85,7 +85,7 @@ func checkOption(name, value string) error {
 	return reservedOptions.Check(directive)
 }
 
-var reservedInCluster = reserved.Options{
+var reservedInCluster = datastore.ReservedOptions{
 	Wiring: []string{"cluster-config-file", "cluster-port", "cluster-announce-*", "cluster-preferred-endpoint-type"},
 }
 

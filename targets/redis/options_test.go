@@ -10,14 +10,15 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
 )
 
 func TestOptionsReplaceOwnValuesAndTuning(t *testing.T) {
 	m := member("n2")
 	m.Tuning = harness.Tuning{"backlog": "16kb", "rewrites": "1kb"}
-	m.Options = harness.Options{
+	m.Options = record.Options{
 		"appendfsync": "always", "save": "60 1", "repl-backlog-size": "2mb", "min-replicas-to-write": "2", "notify-keyspace-events": "",
 		"sentinel.down-after-milliseconds": "300", "sentinel.quorum": "1", "sentinel.loglevel": "debug",
 	}

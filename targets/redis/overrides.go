@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 )
 
 // downAfter is how long a primary must be unreachable before the sentinels replace it.
@@ -52,7 +53,7 @@ func serverOverridesBeside(own []harness.Override) []harness.Override {
 const electionMargin = 10 * time.Second
 
 // sentinelFailover implements containers.Target.Failover. It returns 0, which means a few seconds, unless an option raises the timeout.
-func sentinelFailover(options harness.Options) time.Duration {
+func sentinelFailover(options record.Options) time.Duration {
 	timeout := milliseconds(downAfter, options)
 	if timeout <= milliseconds(downAfter, nil) {
 		return 0
@@ -62,14 +63,14 @@ func sentinelFailover(options harness.Options) time.Duration {
 
 // clusterFailover implements containers.Target.Failover. Nodes ping each other every half timeout, so up to half a timeout passes before
 // the first ping is lost, and another half until the primaries have exchanged their suspicions. The election follows.
-func clusterFailover(options harness.Options) time.Duration {
+func clusterFailover(options record.Options) time.Duration {
 	return failoverWithNodeTimeout(milliseconds(nodeTimeout, options))
 }
 
 func failoverWithNodeTimeout(timeout time.Duration) time.Duration { return 2*timeout + 2*time.Second }
 
 // milliseconds returns the value that a timeout has with these options.
-func milliseconds(timeout harness.Override, options harness.Options) time.Duration {
+func milliseconds(timeout harness.Override, options record.Options) time.Duration {
 	return preset.Table{timeout}.Duration(timeout.Name, options, time.Millisecond)
 }
 

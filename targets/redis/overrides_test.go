@@ -7,15 +7,16 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/targets/containers"
 )
 
 // directivesOf returns the lines of a node's configuration files as options, without those that only connect the nodes.
-func directivesOf(target harness.Target) harness.Options {
+func directivesOf(target harness.Target) record.Options {
 	spec := target.(containers.Target).Spec
 	m := member("n2")
 	m.Options = spec.Options
-	all := harness.Options{}
+	all := record.Options{}
 	asOption := strings.NewReplacer("sentinel ", sentinelPrefix, " "+group+" ", " ")
 	for _, process := range spec.Processes(m) {
 		for line := range strings.Lines(process.Files[process.Command[1]]) {
@@ -42,7 +43,7 @@ func TestOverridesMatchTheConfiguration(t *testing.T) {
 func TestFailoverFollowsTheDefaultTimeouts(t *testing.T) {
 	for _, target := range Targets() {
 		about := harness.AboutOf(target)
-		defaults := harness.Options{}
+		defaults := record.Options{}
 		for _, o := range about.Overrides {
 			if o.Timeout {
 				defaults[o.Name] = o.Default

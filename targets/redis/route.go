@@ -10,8 +10,8 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/resp"
-	"github.com/capsize-dev/capsize/targets/nodes/router"
+	"github.com/capsize-dev/capsize/internal/datastore/resp"
+	"github.com/capsize-dev/capsize/internal/node/router"
 )
 
 // Router is the name of [Route] as a service: capsize node redis-router.

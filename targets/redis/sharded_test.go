@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/targets/internal/simnet"
+	"github.com/capsize-dev/capsize/internal/simulation/simnet"
 )
 
 // Spec describes the nodes of a cluster.

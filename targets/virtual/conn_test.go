@@ -16,7 +16,7 @@ import (
 	"golang.org/x/net/nettest"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/simnet"
+	"github.com/capsize-dev/capsize/internal/simulation/simnet"
 )
 
 // started starts a cluster whose nodes run serve, and stops it with the test.

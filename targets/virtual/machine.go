@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/simnet"
+	"github.com/capsize-dev/capsize/internal/simulation/simnet"
 )
 
 // Machine is what the program of a node runs on, from one start of the node to its end.

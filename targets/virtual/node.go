@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
 
 // Node is a member of a [Cluster]. Its methods may be called at any time and in any order, and do nothing if the node

@@ -12,7 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/targets/internal/parse"
+	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
 // Client is a session with one node. It sends each request once. If a call certainly had no effect, its error wraps

@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/hazard"
-	"github.com/capsize-dev/capsize/targets/internal/product"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 )
 
 const (
@@ -49,7 +50,7 @@ func family() *product.Family {
 }
 
 // defaultTimeouts are those of zoo_sample.cfg and of Bitnami's image.
-var defaultTimeouts = harness.Options{"tickTime": "2000", "syncLimit": "5"}
+var defaultTimeouts = record.Options{"tickTime": "2000", "syncLimit": "5"}
 
 // login returns the client's login of Bitnami's image. The official image has no variables for one, and the server's configuration
 // holds no passwords of the digest scheme.
@@ -81,7 +82,7 @@ func examine(ctx context.Context, s product.Server) (product.Facts, error) {
 }
 
 // durabilityOf knows the setting only from the configuration file, because the server does not report it.
-func durabilityOf(config harness.Options) []hazard.Setting {
+func durabilityOf(config record.Options) []hazard.Setting {
 	s := hazard.Setting{Name: "forceSync", Value: config["forceSync"]}
 	if s.Value == "" {
 		return nil
@@ -90,13 +91,13 @@ func durabilityOf(config harness.Options) []hazard.Setting {
 }
 
 // failoverOf is never 0, which would mean the family's failover time.
-func failoverOf(config harness.Options) time.Duration {
+func failoverOf(config record.Options) time.Duration {
 	const election = 3 * time.Second
 	return max(failover(config), detectionTime(config)+election)
 }
 
 // dataOf returns the directories of the snapshots and of the transaction log.
-func dataOf(config harness.Options) (dirs []string) {
+func dataOf(config record.Options) (dirs []string) {
 	for _, key := range []string{"dataDir", "dataLogDir"} {
 		// The response to conf names a subdirectory.
 		if dir := strings.TrimSuffix(config[key], "/version-2"); path.IsAbs(dir) {
@@ -115,7 +116,7 @@ var imageVariables = map[string][]string{
 }
 
 // configurationOf returns the keys of zoo.cfg that follow from how a server was started.
-func configurationOf(l product.Launch) harness.Options {
+func configurationOf(l product.Launch) record.Options {
 	config := maps.Clone(defaultTimeouts)
 	if file := mountedConfiguration(l); file != "" { // the images then ignore their variables
 		maps.Copy(config, parseProperties(file))
@@ -151,8 +152,8 @@ func mountedConfiguration(l product.Launch) string {
 }
 
 // parseProperties reads the lines of the form KEY=VALUE.
-func parseProperties(text string) harness.Options {
-	properties := harness.Options{}
+func parseProperties(text string) record.Options {
+	properties := record.Options{}
 	for line := range strings.Lines(text) {
 		if key, value, found := strings.Cut(line, "="); found {
 			properties[strings.TrimSpace(key)] = strings.TrimSpace(value)

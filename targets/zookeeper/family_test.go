@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/capsize-dev/capsize/internal/datastore/product"
+	"github.com/capsize-dev/capsize/internal/testing/securedtest"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/internal/product"
-	"github.com/capsize-dev/capsize/targets/internal/securedtest"
 )
 
 func TestLogin(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // Lease creates an ephemeral znode, unless it exists. The token is its zxid, and the lease is the session, on which a
@@ -59,7 +60,7 @@ func (c *Client) prepareLease(ctx context.Context, timeout time.Duration) error 
 
 // checkSessionTimeout returns an error if the server would silently change the timeout. Its locks would then seem split or stuck.
 // A lease of 3 s needs a timeout of 4,500 ms, which the default limits allow only with a tickTime from 225 to 2250.
-func checkSessionTimeout(timeout time.Duration, options harness.Options) error {
+func checkSessionTimeout(timeout time.Duration, options record.Options) error {
 	bound := func(name string, defaultTicks time.Duration) time.Duration {
 		if set := presets.Duration(name, options, time.Millisecond); set > 0 {
 			return set

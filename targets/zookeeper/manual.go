@@ -1,6 +1,6 @@
 package zookeeper
 
-import "github.com/capsize-dev/capsize/targets/internal/product"
+import "github.com/capsize-dev/capsize/internal/datastore/product"
 
 var notesForUsers = product.Manual{
 	Name: "ZooKeeper",

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/targets/internal/preset"
-	"github.com/capsize-dev/capsize/targets/internal/reserved"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/datastore"
+	"github.com/capsize-dev/capsize/internal/datastore/preset"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -20,7 +21,7 @@ var (
 	settings = []harness.Setting{snapshotSetting, catchUpSetting}
 )
 
-var reservedOptions = reserved.Options{
+var reservedOptions = datastore.ReservedOptions{
 	Wiring: []string{
 		"dataDir", "dataLogDir", "clientPort", "clientPortAddress", "server.*", "peerType", "standaloneEnabled", "quorumListenOnAllIPs",
 		"4lw.commands.whitelist",
@@ -51,12 +52,12 @@ var javaPresets = preset.Table{
 }
 
 // detectionTime returns after how long a silent node counts as lost.
-func detectionTime(options harness.Options) time.Duration {
+func detectionTime(options record.Options) time.Duration {
 	tick := presets.Duration("tickTime", options, time.Millisecond)
 	return presets.Duration("syncLimit", options, tick)
 }
 
-func failover(options harness.Options) time.Duration {
+func failover(options record.Options) time.Duration {
 	if detectionTime(options) <= detectionTime(nil) {
 		return 0
 	}
@@ -66,7 +67,7 @@ func failover(options harness.Options) time.Duration {
 
 // config returns the content of zoo.cfg.
 func config(m nodes.Member) string {
-	all := harness.Options{
+	all := record.Options{
 		"dataDir": "/data", "clientPort": "2181", "standaloneEnabled": "false", "quorumListenOnAllIPs": "true", "4lw.commands.whitelist": "srvr,cons",
 	}
 	maps.Copy(all, presets.Values())

@@ -7,7 +7,6 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/operror"
 )
 
 // definite lists the errors after which a call certainly has no effect, with the reason. After any other error the
@@ -35,5 +34,5 @@ func outcome(err error) error {
 			return fmt.Errorf("%w: %w", c.as, err)
 		}
 	}
-	return operror.Indeterminate(err)
+	return harness.IndeterminateError(err)
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // Causal decides whether registers are causally consistent with convergence (Bouajjani, Enea, Guerraoui & Hamza, POPL

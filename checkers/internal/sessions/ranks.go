@@ -3,7 +3,7 @@ package sessions
 import (
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // Ranks returns the ranks of the operations on a list, or on a set with [linear.Object.SortElements]. It returns nil

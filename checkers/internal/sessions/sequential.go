@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // Sequential decides whether one order of the operations on all objects fits their models and keeps the order of each

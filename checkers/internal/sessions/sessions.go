@@ -10,7 +10,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/capsize-dev/capsize/checkers/linear"
+	"github.com/capsize-dev/capsize/checkers/internal/linear"
 )
 
 // Object is the history of one object.

@@ -7,15 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Gap says how much time passed between the completion of one operation and the invocation of another. It returns ""
 // if there was no measurable gap, or if the history has no times.
 func Gap(first, then history.Pair) string {
 	if d := then.Call - first.Return; d >= time.Microsecond && then.Timed() {
-		return harness.HowLong(d)
+		return prose.HowLong(d)
 	}
 	return ""
 }
@@ -93,9 +93,9 @@ func Lasted(p history.Pair) string {
 		return fmt.Sprintf("events %d to %d", p.Index, p.End)
 	}
 	if !p.Returned() {
-		return fmt.Sprintf("invoked at %s, never completed", harness.At(p.Call))
+		return fmt.Sprintf("invoked at %s, never completed", prose.At(p.Call))
 	}
-	return fmt.Sprintf("%s to %s", harness.At(p.Call), harness.At(p.Return))
+	return fmt.Sprintf("%s to %s", prose.At(p.Call), prose.At(p.Return))
 }
 
 // Upper begins a sentence.

@@ -12,8 +12,6 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"strings"
-
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 // MaxSize is the largest size in bytes. It fits into a TEXT column of MySQL.
@@ -84,7 +82,7 @@ func Verify(ctx context.Context, value int64, stored string) int64 {
 	if !IsOn(ctx) || stored == Number(ctx, value) {
 		return value
 	}
-	return substitute.For(ctx, describeDamage(ctx, strconv.FormatInt(value, 10), stored), Corrupt)
+	return Substitute(ctx, describeDamage(ctx, strconv.FormatInt(value, 10), stored), Corrupt)
 }
 
 func describeDamage(ctx context.Context, value, stored string) string {

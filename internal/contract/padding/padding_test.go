@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/contract/substitute"
 )
 
 func TestValuesReturnWithoutTheirPadding(t *testing.T) {
@@ -52,7 +51,7 @@ func damaged(ctx context.Context) map[string]string {
 
 func TestDamageIsNeverANumber(t *testing.T) {
 	var substituted string
-	ctx := substitute.WithObserver(padding.WithSize(t.Context(), 20_000), func(text string, _ int64) { substituted = text })
+	ctx := padding.WithSubstituteObserver(padding.WithSize(t.Context(), 20_000), func(text string, _ int64) { substituted = text })
 	for name, stored := range damaged(ctx) {
 		text := padding.Remove(ctx, stored)
 		if _, err := strconv.Atoi(text); err == nil || len(text) > 200 || !strings.Contains(text, "damaged padding") {

@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/subprocess"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"

@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/debug/delve"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // DebugOptions configure a replay under a debugger.
@@ -67,7 +68,7 @@ func (s *session) debug(ctx context.Context, o DebugOptions) (*DebugResult, erro
 			return nil, err
 		}
 		if o.At != nil && target.at-order.HoldAt >= time.Millisecond {
-			target.reason = ", at the last network activity before " + harness.At(target.at)
+			target.reason = ", at the last network activity before " + prose.At(target.at)
 		}
 	}
 	return s.replayDebugged(ctx, order, func(held virtualtime.Held) (*delve.Session, error) {
@@ -80,7 +81,7 @@ func (s *session) debug(ctx context.Context, o DebugOptions) (*DebugResult, erro
 		config.Args = o.Args
 
 		s.Progress("")
-		fmt.Fprintf(os.Stderr, "Held at %s%s.\n", harness.At(held.At), target.reason)
+		fmt.Fprintf(os.Stderr, "Held at %s%s.\n", prose.At(held.At), target.reason)
 		return delve.Attach(context.WithoutCancel(ctx), config)
 	})
 }
@@ -94,7 +95,7 @@ func (s *session) checkDebugOptions(o DebugOptions) error {
 		return advice.Refuse("unknown node %q: the run has %s", o.Node, strings.Join(nodes, ", "))
 	}
 	if end := s.stored.History.Duration(); o.At != nil && (*o.At < 0 || *o.At > end) {
-		return advice.Refuse("invalid --at %s: the run lasts from 0 s to %s", *o.At, harness.At(end))
+		return advice.Refuse("invalid --at %s: the run lasts from 0 s to %s", *o.At, prose.At(end))
 	}
 	return nil
 }
@@ -128,7 +129,7 @@ func (s *session) debugTarget(ctx context.Context, o DebugOptions) (debugTarget,
 	if s.hasServers() {
 		target.at = max(v.Began-stepMargin, 0)
 	}
-	target.reason = fmt.Sprintf(", before the violation: %s at %s", report.Printable(v.Finding.Name), harness.At(v.At))
+	target.reason = fmt.Sprintf(", before the violation: %s at %s", layout.Printable(v.Finding.Name), prose.At(v.At))
 	return target, nil
 }
 
@@ -170,7 +171,7 @@ func (s *session) delveConfig(held virtualtime.Held, node string) (delve.Config,
 }
 
 func (s *session) errDown(node string, at time.Duration) error {
-	return advice.Refuse("%s is down at %s, so it has no process to debug", node, harness.At(at)).Try(s.whenUp(node, at))
+	return advice.Refuse("%s is down at %s, so it has no process to debug", node, prose.At(at)).Try(s.whenUp(node, at))
 }
 
 // whenUp suggests flags for a node that is down at some time.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 )
@@ -192,7 +193,7 @@ func (p *picker) addLate() {
 func isUndelivered(m *messages.Message) bool { return m.Held != nil || m.Dropped != nil }
 
 // addUndeliveredDuring picks, for each operation, the first message that its node sent meanwhile and that did not get through.
-func (p *picker) addUndeliveredDuring(ops []harness.OpResult) {
+func (p *picker) addUndeliveredDuring(ops []record.OpResult) {
 	for _, op := range ops {
 		if op.ReturnMS == nil {
 			continue

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // Difference is the result of comparing two histories, byte for byte.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // tryWithoutFaults replays the run without any fault: once with its own random numbers, and then with up to n futures, until one fails.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // FuturesOptions configure the test of a fix.

@@ -13,13 +13,14 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/internal/debug/coredump"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
 	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/simulation/coredump"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // serverOf returns the server of a node. Those of a Compose project are by node, and any others by role.
@@ -78,7 +79,7 @@ func (s *session) debugCores(ctx context.Context, target debugTarget, o DebugOpt
 	}
 
 	s.Progress("")
-	fmt.Fprintf(os.Stderr, "Held at %s%s.\n", harness.At(heldAt), target.reason)
+	fmt.Fprintf(os.Stderr, "Held at %s%s.\n", prose.At(heldAt), target.reason)
 	describeCores(target.node, cores)
 	if err := runGDB(program, cores[0], s.filesOf(target.node), o.Args); err != nil {
 		return nil, err
@@ -89,12 +90,12 @@ func (s *session) debugCores(ctx context.Context, target debugTarget, o DebugOpt
 }
 
 func describeCores(node string, cores []coredump.Core) {
-	fmt.Fprintf(os.Stderr, "gdb shows process %d of %s, which cannot continue.\n", cores[0].PID, report.Printable(node))
+	fmt.Fprintf(os.Stderr, "gdb shows process %d of %s, which cannot continue.\n", cores[0].PID, layout.Printable(node))
 	if len(cores) > 1 {
 		fmt.Fprintln(os.Stderr, `To see another, use gdb's commands "file EXECUTABLE" and "core CORE":`)
 	}
 	for _, core := range cores[1:] {
-		fmt.Fprintf(os.Stderr, "  %s  %s\n", report.Printable(core.Executable), core.Path)
+		fmt.Fprintf(os.Stderr, "  %s  %s\n", layout.Printable(core.Executable), core.Path)
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 // experiment describes a series of replays that differ only in their random numbers.

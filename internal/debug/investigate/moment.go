@@ -13,6 +13,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // futuresFrom returns the experiment whose futures begin at some time. They omit the later faults, which would otherwise cause the
@@ -167,7 +168,7 @@ func faultName(s history.Strike) string {
 	if len(s.Nodes) == 0 || faultname.Parse(name).Selector == strings.Join(s.Nodes, "+") {
 		return name
 	}
-	return name + " on " + harness.Listed(s.Nodes, 3)
+	return name + " on " + prose.Listed(s.Nodes, 3)
 }
 
 // points returns the results of all experiments of the kind [analysis.futuresFrom].

@@ -8,8 +8,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/logs/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // outcome is the result of one replay.
@@ -33,7 +34,7 @@ func outcomeOf(res harness.Results, v why.Violation, finalReads bool) outcome {
 
 // isSilenced reports whether the node of a violation has served no operation of the anomalous kind that was invoked after some time.
 func isSilenced(h history.History, v why.Violation, since time.Duration) bool {
-	anomalous := slices.IndexFunc(v.Finding.Ops, func(op harness.OpResult) bool { return op.Index == v.Finding.Impossible })
+	anomalous := slices.IndexFunc(v.Finding.Ops, func(op record.OpResult) bool { return op.Index == v.Finding.Impossible })
 	if anomalous < 0 {
 		return false
 	}

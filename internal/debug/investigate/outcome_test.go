@@ -5,8 +5,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/series/stats"
 )
 
 func TestWhatCountsAsTheSameViolation(t *testing.T) {
@@ -19,7 +20,7 @@ func TestWhatCountsAsTheSameViolation(t *testing.T) {
 	}
 	panicked := why.Violation{Finding: crash("panic: tocommit(104) is out of range [lastIndex(55)]\ngoroutine 7")}
 	stale := why.Violation{Finding: anomaly("stale read"), Aliases: []string{"lost write"}}
-	undecided := harness.Results{Checks: []harness.Check{{Name: "set", Verdict: harness.Unknown}}}
+	undecided := harness.Results{Checks: []record.Check{{Name: "set", Verdict: harness.Unknown}}}
 
 	for name, c := range map[string]struct {
 		res        harness.Results
@@ -63,7 +64,7 @@ func TestFuturesProveAFixOnlyIfTheyFailedBefore(t *testing.T) {
 }
 
 func TestANodeIsSilencedIfItServesNoSuchOperation(t *testing.T) {
-	v := why.Violation{Node: "n3", Finding: harness.Finding{Impossible: 7, Ops: []harness.OpResult{{Index: 7, F: "read"}}}}
+	v := why.Violation{Node: "n3", Finding: harness.Finding{Impossible: 7, Ops: []record.OpResult{{Index: 7, F: "read"}}}}
 	for _, c := range []struct {
 		op   history.Pair
 		want bool

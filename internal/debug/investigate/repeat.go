@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
 
 // RepeatOptions configure a new run with the test and the seed of the stored one.

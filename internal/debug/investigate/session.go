@@ -8,16 +8,18 @@ import (
 	"os"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/harness/consistency"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/internal/debug/depends"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/simulation/depends"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -127,7 +129,7 @@ func (s *session) replayExactly(ctx context.Context) error {
 		cause = changed.Error()
 	}
 	return advice.Error{
-		Err: fmt.Errorf("%w: the histories differ from %s on", ErrNotIdentical, harness.At(s.difference.At)),
+		Err: fmt.Errorf("%w: the histories differ from %s on", ErrNotIdentical, prose.At(s.difference.At)),
 		Why: cause,
 		Do:  s.request.Search + "\n         finds a failing run of this build; then repeat this command with that run",
 	}
@@ -155,7 +157,7 @@ func (s *session) messages() ([]messages.Message, error) {
 
 // findings checks a run, and returns the findings without measuring what else the check would have noticed.
 func (s *session) findings(ctx context.Context, rec harness.Recorded) harness.Results {
-	options := harness.CheckOptionsOf(ctx)
+	options := consistency.CheckOptionsOf(ctx)
 	options.SkipPower = true
 	rec.Info.Control = s.stored.Info.Control // without faults, every replay is the same run
 	return harness.Judge(options.With(ctx), rec, s.Test.Workload.Checker, s.Test.Budget)
@@ -179,7 +181,7 @@ func (s *session) newLab(violation why.Violation) *lab {
 		}
 
 		// Which weaker guarantees a history breaks can take long to decide, and matters only if it changes the name of an anomaly.
-		o := outcomeOf(s.findings(harness.CheckOptions{VerdictOnly: true}.With(ctx), rec), violation, order.FinalReads)
+		o := outcomeOf(s.findings(consistency.CheckOptions{VerdictOnly: true}.With(ctx), rec), violation, order.FinalReads)
 		if o.other != "" {
 			o = outcomeOf(s.findings(ctx, rec), violation, order.FinalReads)
 		}
@@ -210,7 +212,7 @@ func (s *session) checkPast(folder store.Folder, order replay.Order) error {
 	d, err := CompareHistories(s.baseline, folder)
 	if err == nil && d.Differs && d.At < changed {
 		return fmt.Errorf("the simulation is not deterministic: a replay that was changed at %s differs from the run at %s",
-			harness.At(changed), harness.At(d.At))
+			prose.At(changed), prose.At(d.At))
 	}
 	return err
 }

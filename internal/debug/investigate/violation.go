@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 )
 
@@ -82,7 +83,7 @@ func (s *session) wantedNames(res harness.Results) ([]string, error) {
 // themselves, it returns the time and the node of that event.
 func locate(v why.Violation, rec harness.Recorded) (began time.Duration, node string) {
 	for _, p := range slices.Backward(rec.History.Pairs) {
-		isExample := slices.ContainsFunc(v.Finding.Ops, func(op harness.OpResult) bool { return op.Index == p.Index })
+		isExample := slices.ContainsFunc(v.Finding.Ops, func(op record.OpResult) bool { return op.Index == p.Index })
 		if p.Index == v.Finding.Impossible || v.Finding.Impossible < 0 && isExample {
 			return p.Call, p.Node
 		}

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // why explains the violation, and saves the explanation and the messages in the run's directory. If the experiments are
@@ -38,7 +39,7 @@ func (s *session) why(ctx context.Context, o WhyOptions) (*why.Explanation, erro
 	}
 
 	a := newAnalysis(s.newLab(violation), s.replayed, recorded, violation, o.Futures)
-	a.lab.onReplay = func() { s.Progress(a.stage + " · " + harness.Counted(a.lab.replays, "replay")) }
+	a.lab.onReplay = func() { s.Progress(a.stage + " · " + prose.Counted(a.lab.replays, "replay")) }
 	a.hasControl = s.stored.Info.Control != nil && s.stored.Info.Control.Error == ""
 	a.onAnswer = s.answer
 	limited, cancel := context.WithTimeout(ctx, o.Budget)

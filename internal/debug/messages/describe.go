@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/internal/debug/messages/wire"
+	"github.com/capsize-dev/capsize/internal/datastore/wire"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Type is the role of a message in its connection.
@@ -87,7 +88,7 @@ func (m *Message) Title() string {
 	case m.Kind != "":
 		return m.Kind
 	case m.HasContent():
-		return harness.Counted(m.Size, "byte")
+		return prose.Counted(m.Size, "byte")
 	}
 	return cmp.Or(packetTitles[m.Type], "message")
 }

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Conclusion is one statement of an explanation, with its evidence. The terminal and the page show the same conclusions. Their texts
@@ -64,7 +64,7 @@ func (e *Explanation) FaultConclusions() []Conclusion {
 	var all []Conclusion
 	unlisted := max(counts[Unclear]-maxUnclear, 0)
 	if unlisted > 0 {
-		all = append(all, Conclusion{Text: harness.Counted(unlisted, "earlier fault") + ": unclear", Need: Unclear})
+		all = append(all, Conclusion{Text: prose.Counted(unlisted, "earlier fault") + ": unclear", Need: Unclear})
 	}
 	for _, f := range e.Faults {
 		switch {
@@ -80,10 +80,10 @@ func (e *Explanation) FaultConclusions() []Conclusion {
 	}
 
 	if untested := e.Violation.Faults - len(e.Faults); untested > 0 && e.Futures > 0 {
-		all = append(all, Conclusion{Text: harness.Counted(untested, "other fault") + ": not tested"})
+		all = append(all, Conclusion{Text: prose.Counted(untested, "other fault") + ": not tested"})
 	}
 	if n := counts[NotNeeded]; n > 0 {
-		all = append(all, Conclusion{Text: harness.Counted(n, "other fault") + ": not needed", Need: NotNeeded})
+		all = append(all, Conclusion{Text: prose.Counted(n, "other fault") + ": not needed", Need: NotNeeded})
 	}
 	return all
 }
@@ -103,7 +103,7 @@ func (v Evidence) conclusion(at time.Duration, subject string) Conclusion {
 	if v.Others > 0 {
 		evidence += fmt.Sprintf("; %d without it had another violation", v.Others)
 	}
-	return Conclusion{Time: harness.At(at), Text: subject + ": " + string(v.Need), Evidence: evidence, Need: v.Need}
+	return Conclusion{Time: prose.At(at), Text: subject + ": " + string(v.Need), Evidence: evidence, Need: v.Need}
 }
 
 // MomentConclusions says from which moment the futures fail.
@@ -114,7 +114,7 @@ func (e *Explanation) MomentConclusions() []Conclusion {
 		return nil
 	case m.After == nil:
 		return []Conclusion{{
-			Text:     "none found: the outcome depends on timing after " + harness.At(m.Before.At),
+			Text:     "none found: the outcome depends on timing after " + prose.At(m.Before.At),
 			Evidence: fraction(m.Before.Rate) + " futures from then fail",
 		}}
 	case m.Before == nil:
@@ -127,14 +127,14 @@ func (e *Explanation) MomentConclusions() []Conclusion {
 	if !m.IsDecisive() {
 		return []Conclusion{{
 			Text: "none found: failure becomes more likely only gradually",
-			Evidence: fmt.Sprintf("%s futures from %s fail, and %s from %s", fraction(m.Before.Rate), harness.At(m.Before.At),
-				fraction(m.After.Rate), harness.At(m.After.At)),
+			Evidence: fmt.Sprintf("%s futures from %s fail, and %s from %s", fraction(m.Before.Rate), prose.At(m.Before.At),
+				fraction(m.After.Rate), prose.At(m.After.At)),
 		}}
 	}
 
 	return []Conclusion{{
-		Time: harness.At(m.After.At),
-		Text: cmp.Or(m.Event, "failure has become likely within the last "+harness.HowLong(m.After.At-m.Before.At)),
+		Time: prose.At(m.After.At),
+		Text: cmp.Or(m.Event, "failure has become likely within the last "+prose.HowLong(m.After.At-m.Before.At)),
 		Evidence: fmt.Sprintf("%s futures fail before it, and %s after it%s", fraction(m.Before.Rate), fraction(m.After.Rate),
 			lowerBound(m.After.Rate)),
 	}}
@@ -146,7 +146,7 @@ const Legend = "A future is a replay with other random numbers from some moment 
 // lowerBound says how many of all possible futures fail at least, given a sample.
 func lowerBound(r stats.Rate) string {
 	low, _ := r.Interval()
-	return " (≥" + harness.Percent(low) + ")"
+	return " (≥" + prose.Percent(low) + ")"
 }
 
 // MessageConclusions says which messages the violation needs.
@@ -160,35 +160,35 @@ func (e *Explanation) MessageConclusions() []Conclusion {
 	for _, found := range m.Found {
 		subject := found.Route() + " " + found.Title()
 		if found.IsLate() {
-			subject += " (" + harness.HowLong(*found.Delivered-found.Sent) + " old)"
+			subject += " (" + prose.HowLong(*found.Delivered-found.Sent) + " old)"
 		}
 		if found.Delivered != nil {
 			all = append(all, found.conclusion(*found.Delivered, subject))
 		}
 	}
 
-	period := " delivered from " + harness.At(m.Since) + " to " + harness.At(m.Until)
+	period := " delivered from " + prose.At(m.Since) + " to " + prose.At(m.Until)
 	verb := "withheld "
 	if e.Horizon.FinalReads {
 		verb = "delayed "
 	}
-	tested := verb + harness.Number(m.Tested) + " of the " + harness.Number(m.Tested+m.Untested) + period
+	tested := verb + prose.Number(m.Tested) + " of the " + prose.Number(m.Tested+m.Untested) + period
 	switch {
 	case len(all) == 0 && m.Tested+m.Untested == 0:
 		return []Conclusion{{Text: "none was" + period}}
 	case len(all) == 0:
 		all = append(all, Conclusion{Text: "no single message was found to be a cause", Evidence: tested})
 	case m.Untested > 0:
-		all = append(all, Conclusion{Text: harness.Counted(m.Untested, "other message") + ": not tested"})
+		all = append(all, Conclusion{Text: prose.Counted(m.Untested, "other message") + ": not tested"})
 	}
 	if m.Routine > 0 {
-		all = append(all, Conclusion{Text: harness.Counted(m.Routine, "ordinary message") + ": needed for any response"})
+		all = append(all, Conclusion{Text: prose.Counted(m.Routine, "ordinary message") + ": needed for any response"})
 	}
 	return all
 }
 
 // fraction returns "3 of 10".
-func fraction(r stats.Rate) string { return harness.Number(r.Hits) + " of " + harness.Number(r.Runs) }
+func fraction(r stats.Rate) string { return prose.Number(r.Hits) + " of " + prose.Number(r.Runs) }
 
 // AtDecision adds the flags with which the debug command stops where the violation is decided: just before the last message that it
 // needs, or at the decisive moment if that is later. run is how the command names the run.

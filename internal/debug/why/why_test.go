@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/series/stats"
+	"github.com/capsize-dev/capsize/internal/contract/stats"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 func TestAMomentIsNamedOnlyIfTheRiseIsSignificant(t *testing.T) {

@@ -60,9 +60,6 @@ func cutVariable(text string) (v Reference, rest string, ok bool) {
 	return v, inner[end+1:], v.Operator == 0 || strings.IndexByte("-+?", v.Operator) >= 0
 }
 
-// IsName reports whether a text can be the name of a variable.
-func IsName(text string) bool { return text != "" && leadingName(text) == text }
-
 func leadingName(text string) string {
 	for i, c := range []byte(text) {
 		isLetter := c == '_' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'

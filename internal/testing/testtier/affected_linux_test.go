@@ -13,11 +13,11 @@ import (
 const (
 	alwaysSelected  = "cmd/capsize "
 	basicDatastores = alwaysSelected + "targets/etcd targets/redis "
-	verdictPackages = "checkers harness/consistency harness/record harness/internal/judge harness/internal/judge/rules "
+	verdictPackages = "checkers harness/consistency harness/record internal/judge internal/judge/rules "
 	verdictSuites   = basicDatastores + verdictPackages +
 		"workloads harness targets/lww targets/raft cmd/capsize/internal/brokensystems cmd/capsize/internal/quirks "
-	reportPackages = "harness/report harness/report/internal/run "
-	corePackages   = verdictSuites + reportPackages + "harness/store nemesis targets/sqlclient "
+	reportPackages = "internal/report internal/report/runreport "
+	corePackages   = verdictSuites + reportPackages + "internal/host/store nemesis internal/datastore/sqlclient "
 	allPackages    = corePackages + "targets/nats targets/postgres"
 )
 
@@ -52,14 +52,14 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"a checker", "edit checkers/p.go", "release", verdictSuites},
 		{"a guarantee", "edit harness/consistency/p.go", "release", verdictSuites},
 		{"a record", "edit harness/record/p.go", "release", verdictSuites},
-		{"the judge", "edit harness/internal/judge/p.go", "release", verdictSuites},
-		{"a rule", "edit harness/internal/judge/rules/p.go docs/reference/rules.md CHANGELOG.md .ci/same-changes", "release", verdictSuites},
-		{"a rule and a script", "edit harness/internal/judge/rules/p.go cmd/cli/testdata/script/a.txtar", "release", verdictSuites + "scripts"},
+		{"the judge", "edit internal/judge/p.go", "release", verdictSuites},
+		{"a rule", "edit internal/judge/rules/p.go docs/reference/rules.md CHANGELOG.md .ci/same-changes", "release", verdictSuites},
+		{"a rule and a script", "edit internal/judge/rules/p.go cmd/cli/testdata/script/a.txtar", "release", verdictSuites + "scripts"},
 
-		{"a report", "edit harness/report/internal/run/p.go", "release", alwaysSelected + reportPackages + allGroups},
-		{"the style of pages", "edit internal/text/pagestyle/page.css", "release", alwaysSelected + reportPackages + allGroups},
+		{"a report", "edit internal/report/runreport/p.go", "release", alwaysSelected + reportPackages + allGroups},
+		{"the style of pages", "edit internal/report/layout/page.css", "release", alwaysSelected + reportPackages + allGroups},
 		{
-			"expected reports", "edit harness/report/testdata/a.txt results/gallery/index.html results/gallery/a/b/{compare.html,comparison.json}",
+			"expected reports", "edit internal/report/testdata/a.txt results/gallery/index.html results/gallery/a/b/{compare.html,comparison.json}",
 			"release", alwaysSelected + reportPackages + allGroups,
 		},
 
@@ -67,16 +67,16 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"a removed page", "git rm docs/tutorial.md", "release", alwaysSelected + manualGroups},
 		{"the README", "edit README.md", "release", alwaysSelected + manualGroups},
 		{"the guide for contributors", "edit CONTRIBUTING.md", "release", alwaysSelected + manualGroups},
-		{"all three", "edit harness/record/p.go harness/report/p.go README.md", "release", verdictSuites + reportPackages + allGroups},
+		{"all three", "edit harness/record/p.go internal/report/p.go README.md", "release", verdictSuites + reportPackages + allGroups},
 
 		{"the core", "edit nemesis/p.go", "release", corePackages},
-		{"the core and a report", "edit harness/p.go harness/report/p.go", "release", corePackages},
+		{"the core and a report", "edit harness/p.go internal/report/p.go", "release", corePackages},
 		{"a name that begins like a report's", "edit harness/reporter.txt", "release", corePackages},
-		{"the harness beside the verdict", "edit harness/store/p.go", "release", corePackages},
+		{"the harness beside the verdict", "edit internal/host/store/p.go", "release", corePackages},
 		{"an example's README", "edit targets/program/examples/README.md", "release", corePackages},
 		{"a plan of the gallery", "edit results/gallery/a/repro.yaml", "release", corePackages},
 		{"a basic datastore", "edit targets/redis/p.go", "release", corePackages},
-		{"a dependency of one datastore", "edit targets/sqlclient/p.go", "release", corePackages + "targets/postgres"},
+		{"a dependency of one datastore", "edit internal/datastore/sqlclient/p.go", "release", corePackages + "targets/postgres"},
 		{"the build of the stand-ins", "edit .ci/images", "release", allPackages},
 		{"an unknown base", "", "unknown", allPackages},
 		{"the nightly tier", "export " + nightlyVariable + "=1", "release", allPackages},

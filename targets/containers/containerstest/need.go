@@ -9,9 +9,9 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/runtimes/images"
 	"github.com/capsize-dev/capsize/targets/containers"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
-	"github.com/capsize-dev/capsize/targets/containers/images"
 )
 
 // Required is an environment variable. If it is "required", a test without Docker fails instead of being skipped. Set it

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/contract/targetentry"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/reference"
 	"github.com/capsize-dev/capsize/targets/containers"
@@ -26,7 +26,7 @@ func (d Datastore) Reference(workloads []harness.Workload) reference.Page {
 	}
 	var targets []reference.Entry
 	for _, target := range d.Targets() {
-		targets = append(targets, targetentry.Of(target.Name(), harness.AboutOf(target)))
+		targets = append(targets, product.EntryOf(target.Name(), harness.AboutOf(target)))
 	}
 	return reference.Page{
 		File: reference.File("datastores/" + d.Name + ".md"), Title: manual.Name,
@@ -52,7 +52,7 @@ func (d Datastore) entry(workloads []harness.Workload) reference.Entry {
 		Facts: []reference.Fact{
 			{Label: "protocol", Text: fmt.Sprintf("`speaks: %s`, on port %d", protocol.Name, protocol.Port)},
 			{Label: "your own cluster", Text: manual.OwnCluster},
-			{Label: "its promises", Text: targetentry.Promises(about)},
+			{Label: "its promises", Text: product.PromisesEntry(about)},
 			{Label: "its workloads", Text: fmt.Sprintf("%s; by default `%s`", servedBy(protocol.Client, workloads), about.Recommended.Workload)},
 			{Label: "its login", Text: manual.Login},
 			{Label: "as a role", Text: manual.AsRole},
@@ -86,7 +86,7 @@ func overrideRows(target harness.Target) (rows []reference.Entry) {
 
 func tuningRows(target harness.Target) (rows []reference.Entry) {
 	for _, s := range harness.SettingsIn(target, harness.ContainerRuntime) {
-		rows = append(rows, targetentry.OfParameter(s))
+		rows = append(rows, product.ParameterEntry(s))
 	}
 	return rows
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/local"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -43,7 +44,7 @@ type service interface {
 type target struct{ service }
 
 // WithOptions returns the target with options for its nodes.
-func (t target) WithOptions(options harness.Options) (harness.Target, error) {
+func (t target) WithOptions(options record.Options) (harness.Target, error) {
 	configured, err := t.service.WithOptions(options)
 	if err != nil {
 		return nil, err

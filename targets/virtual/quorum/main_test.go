@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 

@@ -3,8 +3,8 @@ package brokensystems
 import (
 	"testing"
 
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // The systems of the catalogue run inside capsize's process, and can only report an unsupported call. This server makes one.

@@ -9,10 +9,12 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // runWithDefaults runs the workspace's compose.yaml with the faults and the load that capsize chooses.
@@ -21,7 +23,7 @@ func (w workspace) runWithDefaults(flags ...string) harness.Results {
 	began := time.Now()
 	args := []string{"run", filepath.Join(w.dir, "compose.yaml"), "--out", filepath.Join(w.dir, "out"), "--json", "--allow-command"}
 	res := capsizetest.Run(w.t, append(args, flags...)...)
-	w.t.Logf("%s after %s: %s%s", res.Verdict, harness.HowLong(time.Since(began)), res.Reason, res.Error)
+	w.t.Logf("%s after %s: %s%s", res.Verdict, prose.HowLong(time.Since(began)), res.Reason, res.Error)
 	return res
 }
 
@@ -31,7 +33,7 @@ func TestTheDefaultFaultsReachAMySQLPrimary(t *testing.T) {
 		t.Run(setting, func(t *testing.T) {
 			w := newWorkspace(t, "testdata/mysql-replicas", "mariadb")
 			res := w.runWithDefaults("--runtime", "native", "--rate", "20", "--seed", "335371", "--env", setting)
-			cutsPrimary := func(f harness.FaultResult) bool {
+			cutsPrimary := func(f record.FaultResult) bool {
 				return f.Effects.LosesUnsynced && slices.Contains(f.Nodes, "db-primary")
 			}
 			if res.Verdict != harness.Invalid || !slices.ContainsFunc(res.Faults, cutsPrimary) {

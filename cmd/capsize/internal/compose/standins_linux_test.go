@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/internal/deploy/imagename"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/runtimes/imagename"
 	"github.com/capsize-dev/capsize/internal/testing/imagefacts"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"

@@ -8,12 +8,13 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 func runTrial(t *testing.T, c datastoretest.Trial, runtime string) {
@@ -41,7 +42,7 @@ func runTrial(t *testing.T, c datastoretest.Trial, runtime string) {
 	if res.Ops.OK < 20 {
 		t.Errorf("only %d operations succeeded: %s", res.Ops.OK, res.Reason)
 	}
-	tookEffect := slices.ContainsFunc(res.Faults, func(f harness.FaultResult) bool { return f.TookEffect })
+	tookEffect := slices.ContainsFunc(res.Faults, func(f record.FaultResult) bool { return f.TookEffect })
 	if !tookEffect && !strings.Contains(c.Run, "--nemesis none") {
 		t.Errorf("no fault took effect: %s; %q", res.Reason, res.Notes)
 	}

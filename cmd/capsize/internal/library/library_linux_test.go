@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/internal/moduletest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
+	"github.com/capsize-dev/capsize/internal/testing/moduletest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/redis"
 )
 

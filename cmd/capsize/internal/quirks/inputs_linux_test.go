@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // The first line of each server in testdata/inputs says whether it is correct, and why.

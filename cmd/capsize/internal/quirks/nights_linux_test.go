@@ -11,9 +11,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/cmd/cli"
-	"github.com/capsize-dev/capsize/harness/nights"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 func TestAKnownCrashDoesNotHideANewOne(t *testing.T) {

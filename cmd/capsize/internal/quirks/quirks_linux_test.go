@@ -12,12 +12,13 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 	"github.com/capsize-dev/capsize/targets/program"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -74,7 +75,7 @@ type testCase struct {
 }
 
 func (c testCase) applies() bool {
-	accesses := harness.AccessesOf(c.workload.Checker)
+	accesses := consistency.AccessesOf(c.workload.Checker)
 	hasReads := slices.ContainsFunc(c.workload.Kinds, func(f string) bool { return accesses[f] == history.Reads || accesses[f] == history.Transacts })
 	return (hasReads || !c.way.needsReads) && (c.runtime.canFork || !c.way.forks)
 }

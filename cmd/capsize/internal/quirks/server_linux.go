@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/internal/objects"
+	"github.com/capsize-dev/capsize/internal/testing/objects"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/cmd/internal/objects"
+	"github.com/capsize-dev/capsize/internal/testing/objects"
 )
 
 // store is linearizable, and durable if it syncs.

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/cmd/cli"
-	"github.com/capsize-dev/capsize/harness/store"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // binaries is the directory of the programs that the tests build.

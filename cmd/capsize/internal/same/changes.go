@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // change edits a record, so that a rule fires that the record itself does not reach. It may edit the elements of the record's
@@ -83,7 +84,7 @@ var mainChanges = []change{
 }
 
 func require(text string) edit {
-	needs, err := harness.ParseNeeds(text)
+	needs, err := record.ParseNeeds(text)
 	exitOnError(err)
 	return func(rec *harness.Recorded) { rec.Info.Require = needs }
 }
@@ -126,7 +127,7 @@ func stillCatchingUp(rec *harness.Recorded) {
 }
 
 func withInvariant(verdict harness.Validity) edit {
-	result := harness.InvariantResult{Name: "the rule that is " + verdict.String(), Verdict: verdict, Waited: time.Minute}
+	result := record.InvariantResult{Name: "the rule that is " + verdict.String(), Verdict: verdict, Waited: time.Minute}
 	return func(rec *harness.Recorded) {
 		rec.Info.Invariants = append(slices.Clone(rec.Info.Invariants), result)
 	}
@@ -197,7 +198,7 @@ func withStuckReads(rec *harness.Recorded) {
 
 // withUnverifiedReads imitates a read template that never returns anything.
 func withUnverifiedReads(rec *harness.Recorded) {
-	rec.Info.UnverifiedRead = &harness.UnverifiedRead{F: "read", Request: "GET /k0", Response: "404 Not Found"}
+	rec.Info.UnverifiedRead = &record.UnverifiedRead{F: "read", Request: "GET /k0", Response: "404 Not Found"}
 	for i := range rec.History.Pairs {
 		if p := &rec.History.Pairs[i]; p.F == "read" {
 			p.Output = nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // applicationChanges reach the rules that apply only to an application. Each also makes the record one of an application.
@@ -45,7 +46,7 @@ func ofApplications(changes []change) []change {
 func asApplication(rec *harness.Recorded) {
 	if rec.Info.Application == nil {
 		rec.Info.Application = &harness.Application{Dependencies: []string{"db"}}
-		rec.Info.UnderLoad = harness.RecoveryUnderLoad{Timeout: time.Second}
+		rec.Info.UnderLoad = record.RecoveryUnderLoad{Timeout: time.Second}
 	}
 }
 

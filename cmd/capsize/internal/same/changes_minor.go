@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 )
 
 // minorChanges reach the notes, and the special cases of the rules that mainChanges reach.
@@ -90,7 +92,7 @@ func withServerNote(rec *harness.Recorded) {
 
 func withJournalReplay(outcome string) edit {
 	return func(rec *harness.Recorded) {
-		rec.Info.JournalReplay = harness.JournalReplay{Finding: harness.LostWrite, Outcome: outcome}
+		rec.Info.JournalReplay = record.JournalReplay{Finding: consistency.LostWrite, Outcome: outcome}
 	}
 }
 

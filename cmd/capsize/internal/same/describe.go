@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // describer writes the cases of the record at path below the directory out.

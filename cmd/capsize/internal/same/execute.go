@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // The inputs of the commands, relative to the root of the repository. .ci/same includes their directories in its cache key.

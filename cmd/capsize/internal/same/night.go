@@ -4,9 +4,9 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
 )
 
 // The files of a nightly directory.
@@ -34,7 +34,7 @@ func describeNight(out, path string) error {
 		if err != nil {
 			return err
 		}
-		night := report.GatherNight(nights.Judge(state, runs), folder.Dir)
+		night := seriesreport.GatherNight(nights.Judge(state, runs), folder.Dir)
 		if err := outputsOfNight(night).save(filepath.Join(out, folder.Dir, name)); err != nil {
 			return err
 		}
@@ -51,12 +51,12 @@ func outputsOfNight(night nights.Night) outputs {
 		"known":   namesOf(night.Known),
 		"allowed": namesOf(night.Allowed),
 	})
-	files.render("nightly.txt", func(w io.Writer) error { return report.NightText(w, night, "nightly.html", screen) })
-	files.render("nightly-full.txt", func(w io.Writer) error { return report.NightText(w, night, "nightly.html", fullText) })
-	files.render("nightly.md", func(w io.Writer) error { return report.NightMarkdown(w, night) })
-	files.render("nightly.html", func(w io.Writer) error { return report.NightHTML(w, night) })
-	files.render("nightly-junit.xml", func(w io.Writer) error { return report.NightJUnit(w, night) })
-	files.render("scoreboard.md", func(w io.Writer) error { return report.NightScoreboard(w, night) })
+	files.render("nightly.txt", func(w io.Writer) error { return seriesreport.NightText(w, night, "nightly.html", screen) })
+	files.render("nightly-full.txt", func(w io.Writer) error { return seriesreport.NightText(w, night, "nightly.html", fullText) })
+	files.render("nightly.md", func(w io.Writer) error { return seriesreport.NightMarkdown(w, night) })
+	files.render("nightly.html", func(w io.Writer) error { return seriesreport.NightHTML(w, night) })
+	files.render("nightly-junit.xml", func(w io.Writer) error { return seriesreport.NightJUnit(w, night) })
+	files.render("scoreboard.md", func(w io.Writer) error { return seriesreport.NightScoreboard(w, night) })
 	return files
 }
 

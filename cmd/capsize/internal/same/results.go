@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 )
 
 var (
-	screen   = report.TextOptions{Program: "capsize"}
-	fullText = report.TextOptions{Program: "capsize", Full: true}
+	screen   = layout.TextOptions{Program: "capsize"}
+	fullText = layout.TextOptions{Program: "capsize", Full: true}
 )
 
 // Checkers give some of their steps only a hundredth of the budget, after which a result depends on the speed of the host. A check that ends
@@ -41,40 +42,40 @@ func judge(ctx context.Context, s subject) harness.Results {
 func describeResults(res harness.Results) outputs {
 	files := outputs{}
 	files.addJSON(store.ResultsFile, res)
-	files.addf(exitCodeFile, "%d", report.OutcomeOf(res).Exit)
+	files.addf(exitCodeFile, "%d", layout.OutcomeOf(res).Exit)
 	files.addJSON(identityFile, identitiesOf(res))
 	files.addJSON("summary", map[string]any{
-		"outcome":      report.OutcomeOf(res),
-		"brief":        report.Brief(res),
-		"short":        report.Short(res),
+		"outcome":      layout.OutcomeOf(res),
+		"brief":        runreport.Brief(res),
+		"short":        runreport.Short(res),
 		"met":          res.Met(),
 		"lacks power":  res.LacksPower(),
 		"observations": nights.ObservationsOf(res),
 		"fingerprint":  nights.FingerprintOf(res, ""),
 	})
 
-	in, err := report.Gather(res)
+	in, err := runreport.Gather(res)
 	if err != nil {
 		files.addf("error", "%v", err)
 		return files
 	}
-	files.render("report.txt", func(w io.Writer) error { return report.Text(w, in, screen) })
-	files.render("report-full.txt", func(w io.Writer) error { return report.Text(w, in, fullText) })
-	files.render("report.md", func(w io.Writer) error { return report.Markdown(w, in) })
-	files.render("junit.xml", func(w io.Writer) error { return report.JUnit(w, in) })
+	files.render("report.txt", func(w io.Writer) error { return runreport.Text(w, in, screen) })
+	files.render("report-full.txt", func(w io.Writer) error { return runreport.Text(w, in, fullText) })
+	files.render("report.md", func(w io.Writer) error { return runreport.Markdown(w, in) })
+	files.render("junit.xml", func(w io.Writer) error { return runreport.JUnit(w, in) })
 	return files
 }
 
 // describeInFull adds the reports that take too long to render for every variant.
 func describeInFull(res harness.Results) outputs {
 	files := describeResults(res)
-	in, err := report.Gather(res)
+	in, err := runreport.Gather(res)
 	if err != nil {
 		return files // it has the error
 	}
 	meaning := func(anomaly string) string { return "the meaning of " + anomaly }
-	files.render("explain.txt", func(w io.Writer) error { return report.Explain(w, in, meaning, screen) })
-	files.render("report.html", func(w io.Writer) error { return report.HTML(w, in) })
+	files.render("explain.txt", func(w io.Writer) error { return runreport.Explain(w, in, meaning, screen) })
+	files.render("report.html", func(w io.Writer) error { return runreport.HTML(w, in) })
 	return files
 }
 

@@ -7,8 +7,12 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/report/figure"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
 )
 
 // runsIn returns the runs that are directly in a directory.
@@ -23,7 +27,7 @@ func runsIn(dir string) []store.Folder {
 
 // describeSeries treats the stored runs of a directory as the runs of one command, and as those of a comparison.
 func describeSeries(out, dir string) error {
-	var runs []report.Input
+	var runs []figure.Input
 	for _, folder := range runsIn(dir) {
 		res, err := harness.ReadResults(folder)
 		if errors.Is(err, harness.ErrOtherResults) {
@@ -32,7 +36,7 @@ func describeSeries(out, dir string) error {
 		if err != nil {
 			return err
 		}
-		in, err := report.Gather(res)
+		in, err := runreport.Gather(res)
 		if err != nil {
 			return err
 		}
@@ -47,10 +51,10 @@ func describeSeries(out, dir string) error {
 	)
 }
 
-func outputsOfRuns(runs []report.Input) outputs {
-	series := report.Runs{Target: runs[0].Results.Target, Wanted: len(runs), Virtual: runs[0].Info.Runtime == harness.VirtualRuntime}
+func outputsOfRuns(runs []figure.Input) outputs {
+	series := seriesreport.Runs{Target: runs[0].Results.Target, Wanted: len(runs), Virtual: runs[0].Info.Runtime == harness.VirtualRuntime}
 	for i, in := range runs {
-		series.Add(report.Run{Seed: uint64(i), Results: in.Results, Exit: report.OutcomeOf(in.Results).Exit})
+		series.Add(seriesreport.Run{Seed: uint64(i), Results: in.Results, Exit: layout.OutcomeOf(in.Results).Exit})
 	}
 
 	files := outputs{}
@@ -61,13 +65,13 @@ func outputsOfRuns(runs []report.Input) outputs {
 	return files
 }
 
-func outputsOfComparison(runs []report.Input) outputs {
-	comparison := report.Comparison{Command: "capsize compare", Setting: "The runs of one directory."}
+func outputsOfComparison(runs []figure.Input) outputs {
+	comparison := comparereport.Comparison{Command: "capsize compare", Setting: "The runs of one directory."}
 	for _, in := range runs {
-		i := slices.IndexFunc(comparison.Targets, func(t *report.Compared) bool { return t.Target == in.Results.Target })
+		i := slices.IndexFunc(comparison.Targets, func(t *comparereport.Compared) bool { return t.Target == in.Results.Target })
 		if i < 0 {
 			i = len(comparison.Targets)
-			comparison.Targets = append(comparison.Targets, &report.Compared{Target: in.Results.Target})
+			comparison.Targets = append(comparison.Targets, &comparereport.Compared{Target: in.Results.Target})
 		}
 		comparison.Targets[i].Add(in)
 	}

@@ -5,8 +5,9 @@ import (
 	"errors"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // unusualChecks reach the rules that depend on the checker, the context or the target, and not on the record.
@@ -91,7 +92,7 @@ func (buggyTarget) Start(context.Context, harness.Env) (harness.Cluster, error) 
 }
 
 func (buggyTarget) About() harness.About {
-	anomalies := []string{harness.LostWrite, harness.StaleRead}
+	anomalies := []string{consistency.LostWrite, consistency.StaleRead}
 	return harness.About{KnownBugs: []harness.KnownBug{
 		{Title: "a bug that is fixed", FixedIn: "1.2.0", Signature: harness.Signature{Anomalies: anomalies}},
 		{Title: "a bug with another fault", Signature: harness.Signature{Anomalies: anomalies, Faults: []string{"throttle"}}},

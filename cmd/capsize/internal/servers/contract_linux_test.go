@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // newJournal returns a project that has the source of the example server with planted bugs.

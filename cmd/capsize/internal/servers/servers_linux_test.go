@@ -9,10 +9,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/targets/native/nativetest"
 )
 
 // brief makes the runs of a line short and light. The failover time shortens the wait for lost writes.
@@ -186,7 +186,7 @@ func (p project) logWritesBeforeTheFault() {
 			writes++
 		}
 	}
-	p.Logf("%s, seed %d: %d writes before the strike; %s", res.Target, res.Seed, writes, report.Brief(res))
+	p.Logf("%s, seed %d: %d writes before the strike; %s", res.Target, res.Seed, writes, runreport.Brief(res))
 }
 
 // In real time, a server that misses the deadline may only be slow. Package quirks has the other ways not to recover.

@@ -16,11 +16,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
 )
 
 // plainReader reads runs whose run.json has three words: the verdict, the target and the fault.

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/text/pagestyle"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 //go:embed pages.html
@@ -23,12 +23,12 @@ var pageTemplates string
 
 var pages = sync.OnceValue(func() *template.Template {
 	all := template.New("").Funcs(template.FuncMap{
-		"listed": func(texts []string) string { return harness.Listed(texts, maxListed) },
-		"number": func(n int) string { return harness.Number(n) },
+		"listed": func(texts []string) string { return prose.Listed(texts, maxListed) },
+		"number": func(n int) string { return prose.Number(n) },
 		"time":   func(t time.Time) string { return t.Local().Format("2006-01-02 15:04") },
 		"lower":  strings.ToLower,
 	})
-	template.Must(all.New("style").Parse(pagestyle.Element()))
+	template.Must(all.New("style").Parse(layout.StyleElement()))
 	return template.Must(all.Parse(pageTemplates))
 })
 

@@ -12,12 +12,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/report/seriesreport"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
@@ -89,7 +90,7 @@ func (s *Results) writeNight(w io.Writer, dir, name string) error {
 		return err
 	}
 	if name == "" || name == last.Name {
-		return report.NightHTML(w, last)
+		return seriesreport.NightHTML(w, last)
 	}
 
 	history = slices.DeleteFunc(history, func(r nights.Run) bool { return r.Night > name })
@@ -109,7 +110,7 @@ func (s *Results) writeNight(w io.Writer, dir, name string) error {
 		night.Headline = stored.Headline
 		night.Finished = stored.Finished
 	}
-	return report.NightHTML(w, report.GatherNight(night, s.pathOf(dir)))
+	return seriesreport.NightHTML(w, seriesreport.GatherNight(night, s.pathOf(dir)))
 }
 
 // tally counts the runs of a night, or of one test in a night.
@@ -148,16 +149,16 @@ func (t *tally) add(r nights.Run) {
 }
 
 // outcomeOfNight shows a verdict like that of a run with the same exit code. A night that has not finished has not passed.
-func outcomeOfNight(v nightdir.Verdict) report.Outcome {
+func outcomeOfNight(v nightdir.Verdict) layout.Outcome {
 	switch {
 	case v.Exit == exitcode.Violation:
 		return outcomeOf(harness.Invalid)
 	case v.Exit == exitcode.Environment:
 		return outcomeOf(harness.Error)
 	case v.Finished && v.Exit == exitcode.TooSlow:
-		return report.OutcomeOf(harness.Results{Verdict: harness.Valid, Missed: []string{"a requirement"}})
+		return layout.OutcomeOf(harness.Results{Verdict: harness.Valid, Missed: []string{"a requirement"}})
 	case v.Finished && v.Exit == exitcode.Valid && v.LostData:
-		return report.OutcomeOf(harness.Results{Verdict: harness.Allowed, Findings: []harness.Finding{{Guarantee: harness.Durable}}})
+		return layout.OutcomeOf(harness.Results{Verdict: harness.Allowed, Findings: []harness.Finding{{Guarantee: harness.Durable}}})
 	case v.Finished && v.Exit == exitcode.Valid:
 		return outcomeOf(harness.Valid)
 	}

@@ -12,18 +12,18 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // Entry is a row of the index.
 type Entry struct {
 	Time    time.Time
-	Outcome report.Outcome
+	Outcome layout.Outcome
 	Targets []string
 	Faults  []string // their kinds
 	Text    string   // what came out
@@ -157,8 +157,8 @@ func unreadable(it *item, err error) Entry {
 	return Entry{kind: it.kind, Time: it.modified, Outcome: outcomeOf(harness.Error), Text: err.Error(), Link: linkTo(path.Dir(it.name) + "/")}
 }
 
-func outcomeOf(verdict harness.Validity) report.Outcome {
-	return report.OutcomeOf(harness.Results{Verdict: verdict})
+func outcomeOf(verdict harness.Validity) layout.Outcome {
+	return layout.OutcomeOf(harness.Results{Verdict: verdict})
 }
 
 func linkTo(name string) string {
@@ -183,7 +183,7 @@ func (s *Results) comparisonEntry(it *item, found map[string]*item) Entry {
 	}
 
 	runs := runsOf(file, it.name)
-	var outcomes []report.Outcome
+	var outcomes []layout.Outcome
 	var violated []string
 	for _, dir := range runs {
 		run := Entry{Outcome: outcomeOf(harness.Unknown)}
@@ -200,7 +200,7 @@ func (s *Results) comparisonEntry(it *item, found map[string]*item) Entry {
 
 	e.Outcome = worstOf(outcomes)
 	e.Faults = distinct(e.Faults)
-	e.Text = harness.Counted(len(runs), "run")
+	e.Text = prose.Counted(len(runs), "run")
 	if len(violated) > 0 {
 		e.Text += ", with violations of " + prose.And(distinct(violated))
 	}
@@ -212,11 +212,11 @@ const violationClass = "violation"
 // classes has the classes of outcomes, the worst first.
 var classes = []string{violationClass, "error", "unknown", "slow", "allowed", "valid"}
 
-func worstOf(outcomes []report.Outcome) report.Outcome {
+func worstOf(outcomes []layout.Outcome) layout.Outcome {
 	if len(outcomes) == 0 {
 		return outcomeOf(harness.Unknown)
 	}
-	return slices.MinFunc(outcomes, func(a, b report.Outcome) int { return slices.Index(classes, a.Class) - slices.Index(classes, b.Class) })
+	return slices.MinFunc(outcomes, func(a, b layout.Outcome) int { return slices.Index(classes, a.Class) - slices.Index(classes, b.Class) })
 }
 
 // distinct returns each text once, in alphabetical order.

@@ -20,9 +20,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/comparefile"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/harness/store"
+	"github.com/capsize-dev/capsize/internal/compare/comparefile"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 )
 
 // Reader interprets stored runs. Its methods are called concurrently, and only for directories whose files are all inside the results.

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/nightdir"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/nights"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/nightly/nights"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // maxTrendNights is how many nightly runs a trend covers.
@@ -54,8 +54,8 @@ type metric struct {
 }
 
 var metrics = []metric{
-	{class: "wrong", of: failureRate, format: harness.Percent},
-	{class: "h2", of: func(t *tally) nights.Mean { return t.available }, format: harness.Percent, top: 1},
+	{class: "wrong", of: failureRate, format: prose.Percent},
+	{class: "h2", of: func(t *tally) nights.Mean { return t.available }, format: prose.Percent, top: 1},
 	{class: "h3", of: func(t *tally) nights.Mean { return t.p99 }, format: milliseconds},
 }
 
@@ -64,7 +64,7 @@ func failureRate(t *tally) nights.Mean {
 }
 
 func milliseconds(ms float64) string {
-	return harness.HowLong(time.Duration(ms * float64(time.Millisecond)))
+	return prose.HowLong(time.Duration(ms * float64(time.Millisecond)))
 }
 
 // trendsOf returns the trends of the tests of some nights, whose names are in order. It leaves out the tests that are meant to fail, and
@@ -102,7 +102,7 @@ func trendsOf(dir string, names []string, history []nights.Run) (all []trend) {
 }
 
 // outcomeOfTest judges the last night of a test by itself, so known failures count too.
-func outcomeOfTest(runs []nights.Run) report.Outcome {
+func outcomeOfTest(runs []nights.Run) layout.Outcome {
 	last := slices.MaxFunc(runs, func(a, b nights.Run) int { return strings.Compare(a.Night, b.Night) }).Night
 	runs = slices.DeleteFunc(slices.Clone(runs), func(r nights.Run) bool { return r.Night != last })
 	return outcomeOfNight(nightdir.VerdictOf(nights.Judge(nights.State{Name: last, Finished: true}, runs)))
@@ -111,7 +111,7 @@ func outcomeOfTest(runs []nights.Run) report.Outcome {
 const dayLayout = "Jan 2"
 
 func periodOf(names []string) string {
-	return harness.Counted(len(names), "nightly run") + " since " + timeOf(names[0]).Local().Format(dayLayout)
+	return prose.Counted(len(names), "nightly run") + " since " + timeOf(names[0]).Local().Format(dayLayout)
 }
 
 // The least that a chart has, so that a few nights do not make wide bars, and so that a zero differs from a night without a value.
@@ -139,7 +139,7 @@ func (m metric) chart(dir string, names []string, perNight []tally) chart {
 		height := max(100*mean.Value/cmp.Or(top, 1), minHeight)
 		c.Bars = append(c.Bars, bar{
 			Slot: c.Slots - len(names) + i, Top: 100 - height, Height: height, IsZero: mean.Value == 0, Link: nightLink(dir, name),
-			Title: fmt.Sprintf("%s: %s in %s", timeOf(name).Local().Format(dayLayout), c.Last, harness.Counted(mean.Runs, "run")),
+			Title: fmt.Sprintf("%s: %s in %s", timeOf(name).Local().Format(dayLayout), c.Last, prose.Counted(mean.Runs, "run")),
 		})
 	}
 	return c

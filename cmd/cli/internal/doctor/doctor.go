@@ -17,14 +17,15 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/virtualtime"
 	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
-	"github.com/capsize-dev/capsize/internal/host/outdir"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
+	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/containers"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program"
 )
@@ -89,7 +90,7 @@ func (r Report) dropUnusableAdvice() {
 func examineSystem() Finding {
 	f := Finding{What: "system", Minor: true,
 		Detail: fmt.Sprintf("%s/%s, %s, %s", runtime.GOOS, runtime.GOARCH,
-			harness.Counted(runtime.NumCPU(), "core"), runtime.Version())}
+			prose.Counted(runtime.NumCPU(), "core"), runtime.Version())}
 	if runtime.GOOS == "windows" {
 		f.Err = fmt.Errorf("%s: processes cannot be paused on Windows", f.Detail)
 		f.Advice = remedy.UseLinux()
@@ -99,7 +100,7 @@ func examineSystem() Finding {
 
 func examineFolder(out string) Finding {
 	f := Finding{What: "directory", Advice: remedy.Plain("choose another directory with --out DIR, or free some disk space")}
-	if f.Err = outdir.Create(out); f.Err != nil {
+	if f.Err = store.CreateOutDir(out); f.Err != nil {
 		return f
 	}
 	file, err := os.CreateTemp(out, ".doctor-*")
@@ -173,7 +174,7 @@ func examineCluster(ctx context.Context, parts plans.Parts, log *slog.Logger) Fi
 		f.Err = err
 	}
 	f.Detail = fmt.Sprintf("a %s node started in %s; pause, resume, kill and restart work",
-		target.Name(), harness.HowLong(ready))
+		target.Name(), prose.HowLong(ready))
 	return f
 }
 
@@ -203,7 +204,7 @@ func examineNamespaces(ctx context.Context, parts plans.Parts, log *slog.Logger)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	found, err := nodes.Examine(ctx, native.New(), harness.Env{Run: "doctor", Log: log})
-	f := Finding{What: namespaces, Minor: true, Err: err, Detail: "a node started in " + harness.HowLong(found.Start)}
+	f := Finding{What: namespaces, Minor: true, Err: err, Detail: "a node started in " + prose.HowLong(found.Start)}
 	if err != nil {
 		return []Finding{f}
 	}
@@ -229,17 +230,17 @@ func examineContainers(ctx context.Context, log *slog.Logger) []Finding {
 		return []Finding{engine}
 	}
 	e := found.Engine
-	engine.Detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, harness.Counted(e.CPUs, "core"),
-		harness.Size(e.Memory), e.Host)
+	engine.Detail = fmt.Sprintf("engine %s, API %s, %s, %s, at %s", e.Version, e.API, prose.Counted(e.CPUs, "core"),
+		prose.Size(e.Memory), e.Host)
 	if e.Container != "" {
 		engine.Detail += "; capsize itself is running in a container on this engine"
 	}
 	if e.Memory < leastMemory {
-		engine.Err = fmt.Errorf("%s: the larger targets need at least %s of memory", engine.Detail, harness.Size(leastMemory))
+		engine.Err = fmt.Errorf("%s: the larger targets need at least %s of memory", engine.Detail, prose.Size(leastMemory))
 		engine.Advice = remedy.Plain("give Docker more memory, or use fewer --nodes")
 	}
 	node := Finding{What: sandbox, Minor: true, Err: err, Detail: fmt.Sprintf("ready in %s on Linux %s",
-		harness.HowLong(found.Sandbox), e.KernelVersion),
+		prose.HowLong(found.Sandbox), e.KernelVersion),
 		Advice: remedy.Textf("use %s, which runs images without containers", remedy.Set("runtime", harness.NativeRuntime))}
 	if !found.BackoffLimited && err == nil {
 		node.Detail += "; this kernel cannot cap TCP retransmission backoff (Linux 6.15 can), so recovery may take longer"

@@ -14,9 +14,9 @@ import (
 	"github.com/moby/moby/client"
 	"golang.org/x/term"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/harness/advice"
-	"github.com/capsize-dev/capsize/targets/containers/engine"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/runtimes/engine"
+	"github.com/capsize-dev/capsize/internal/series/console"
 )
 
 // session is a container that is connected to this process.

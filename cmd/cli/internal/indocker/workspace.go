@@ -14,10 +14,10 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/internal/host/projectdir"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 )
 
 // workspace is what the container gets of the host. Each path is the same on both.

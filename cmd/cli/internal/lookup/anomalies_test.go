@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -59,7 +60,7 @@ func anomaliesIn(t *testing.T, modelName, lines string) (names []string, err err
 	}
 	checker := model.Checker(harness.Budget{})
 	if isConverging {
-		checker = harness.Convergence(checker)
+		checker = consistency.Convergence(checker)
 	}
 	verdict, err := checker.Check(t.Context(), h)
 	for _, anomaly := range verdict.Anomalies {

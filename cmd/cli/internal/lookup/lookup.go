@@ -8,7 +8,7 @@ import (
 	"github.com/capsize-dev/capsize/checkers"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
+	"github.com/capsize-dev/capsize/internal/report"
 	"github.com/capsize-dev/capsize/internal/text/reference"
 	"github.com/capsize-dev/capsize/targets/program"
 )

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/checkers"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/slice"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/contract/targetentry"
+	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/internal/text/reference"
+	"github.com/capsize-dev/capsize/internal/text/slice"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -34,7 +35,7 @@ func workloadsPage(parts plans.Parts) reference.Page {
 			Name: w.Name, Text: reference.Paragraphs(reference.Sentence(w.Doc), w.Details),
 			Facts: []reference.Fact{
 				{Label: "operations", Text: reference.Code(w.Kinds...)},
-				{Label: "checks", Text: reference.Code(strongest(slices.DeleteFunc(harness.Guarantees(), isUnchecked))...)},
+				{Label: "checks", Text: reference.Code(strongest(slices.DeleteFunc(consistency.Guarantees(), isUnchecked))...)},
 			},
 		}
 	})
@@ -72,8 +73,8 @@ func modelsPage(models []checkers.Model) reference.Page {
 }
 
 func guaranteesPage(parts plans.Parts) reference.Page {
-	entries := slice.Map(harness.Guarantees(), func(g harness.Guarantee) reference.Entry {
-		implied := slices.DeleteFunc(harness.Guarantees(), func(other harness.Guarantee) bool { return other == g || !g.Includes(other) })
+	entries := slice.Map(consistency.Guarantees(), func(g harness.Guarantee) reference.Entry {
+		implied := slices.DeleteFunc(consistency.Guarantees(), func(other harness.Guarantee) bool { return other == g || !g.Includes(other) })
 		checking := parts.Checking(g)
 		workloads := reference.Code(checking...)
 		if len(checking) == len(parts.Workloads) {
@@ -101,7 +102,7 @@ func storesPage(targets []harness.Target) reference.Page {
 		}
 		about := harness.AboutOf(target)
 		if about.Bug == "" {
-			sound = append(sound, targetentry.Of(target.Name(), about))
+			sound = append(sound, product.EntryOf(target.Name(), about))
 		} else {
 			planted = append(planted, reference.Entry{Name: target.Name(), Facts: []reference.Fact{
 				{Label: "planted bug", Text: about.Bug},
@@ -110,7 +111,7 @@ func storesPage(targets []harness.Target) reference.Page {
 		}
 		for _, s := range harness.SettingsOf(target) {
 			if !slices.ContainsFunc(parameters, func(e reference.Entry) bool { return e.Name == s.Name }) {
-				parameters = append(parameters, targetentry.OfParameter(s))
+				parameters = append(parameters, product.ParameterEntry(s))
 			}
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/deploy/starterplan"
+	"github.com/capsize-dev/capsize/internal/compose/starterplan"
+	"github.com/capsize-dev/capsize/internal/series/console"
 )
 
 // starterOf returns nil unless the project of a plan without requests has an application. It starts the project only if that is trusted.

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
-	"github.com/capsize-dev/capsize/internal/deploy/project"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/series/console"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -21,7 +21,7 @@ import (
 func (pr Project) FromCompose(ctx context.Context, file, service string, flags plans.Plan) error {
 	existing, err := readOwnPlan()
 	if err == nil && existing.IsProgram() && !existing.IsCompose() {
-		err = remedy.With(errors.New("it tests another server"), remedy.Plain("rename it to write a plan for "+report.Printable(file)))
+		err = remedy.With(errors.New("it tests another server"), remedy.Plain("rename it to write a plan for "+layout.Printable(file)))
 	}
 	if err != nil {
 		return pr.keepPlan(err)

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/advice"
+	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
 // ExampleNames returns the names of the projects that [Project.WriteExample] can write.
@@ -23,7 +23,7 @@ func ExampleNames() []string { return slices.Sorted(maps.Keys(capsize.Examples()
 // WriteExample writes the project of a guide to a new directory with its name.
 func (pr Project) WriteExample(name string) error {
 	if names := ExampleNames(); !slices.Contains(names, name) {
-		return advice.Refuse("unknown example %q%s", name, harness.DidYouMean(name, names)).Try("use one of: " + strings.Join(names, ", "))
+		return advice.Refuse("unknown example %q%s", name, prose.DidYouMean(name, names)).Try("use one of: " + strings.Join(names, ", "))
 	}
 	if err := os.Mkdir(name, 0o755); errors.Is(err, fs.ErrExist) {
 		return advice.Refuse("cannot write the example, because %s exists", name).Try("rename it, or run this command in another directory")

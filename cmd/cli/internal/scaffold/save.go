@@ -13,10 +13,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/store"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 

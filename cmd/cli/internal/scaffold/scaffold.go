@@ -14,9 +14,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/runner"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 )
 
 // Project is the current directory. Its methods print what they find and write. All fields are required.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runnertest"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/runnertest"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 )
 
 // projectWith makes a directory with one file the current one. It also returns what the project prints.

@@ -10,17 +10,18 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/console"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/planflags"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
-	"github.com/capsize-dev/capsize/cmd/cli/internal/trust"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/host/gorun"
+	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/runtimes/native"
+	"github.com/capsize-dev/capsize/internal/series/console"
+	"github.com/capsize-dev/capsize/internal/series/planflags"
+	"github.com/capsize-dev/capsize/internal/series/runner"
+	"github.com/capsize-dev/capsize/internal/series/trust"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/targets/native"
 	"github.com/capsize-dev/capsize/targets/program"
 )
 
@@ -147,7 +148,7 @@ func (pr Project) discoverServer(ctx context.Context, p plans.Plan) (program.Dis
 	}
 	text := "the server is " + chosen.Plan.Run.String()
 	if len(candidates) > 1 {
-		text += ", the likeliest of " + harness.Counted(len(candidates), "main package")
+		text += ", the likeliest of " + prose.Counted(len(candidates), "main package")
 	}
 	chosen.Found = slices.Insert(chosen.Found, 0, text)
 	return chosen, failure
@@ -180,7 +181,7 @@ func (pr Project) printUnknown(found program.Discovery, failure error) {
 	}
 	fmt.Fprintln(pr.Stdout, "  the server's flags:")
 	for _, flag := range found.Flags[:min(len(found.Flags), maxListedFlags)] {
-		fmt.Fprintln(pr.Stdout, "    "+console.Shorten(report.Printable(flag), console.Width(pr.Stdout)-4))
+		fmt.Fprintln(pr.Stdout, "    "+console.Shorten(layout.Printable(flag), console.Width(pr.Stdout)-4))
 	}
 	if more := len(found.Flags) - maxListedFlags; more > 0 {
 		fmt.Fprintf(pr.Stdout, "    and %d more\n", more)

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/capsize-dev/capsize/cmd/cli/internal/runner"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/harness/report"
 	"github.com/capsize-dev/capsize/internal/host/subprocess"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
+	"github.com/capsize-dev/capsize/internal/series/runner"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -63,7 +63,7 @@ func (pr Project) trial(ctx context.Context, p plans.Plan) error {
 	case res.Divergence != "":
 		return errors.New("its runs are not deterministic")
 	case !res.CouldShowViolation():
-		return errors.New("a run without faults was inconclusive: " + report.Brief(res))
+		return errors.New("a run without faults was inconclusive: " + runreport.Brief(res))
 	}
 
 	text := "the plan runs with real processes"
@@ -71,7 +71,7 @@ func (pr Project) trial(ctx context.Context, p plans.Plan) error {
 		text = "the plan runs in simulation"
 	}
 	if len(res.Findings) > 0 {
-		text += fmt.Sprintf(", and has found an anomaly even without faults: %s", report.Brief(res))
+		text += fmt.Sprintf(", and has found an anomaly even without faults: %s", runreport.Brief(res))
 	}
 	pr.printFact("✓ ", text)
 	return nil
