@@ -72,7 +72,7 @@ func mustNameItself(t *testing.T, own string) {
 	for line := range strings.Lines(commands) {
 		name, _, is := strings.Cut(line, "\t")
 		if help, _ := output(t, own, name, "--help"); is && strings.Contains(help, " capsize "+name) {
-			t.Errorf("the help of %s names it \"capsize %s\": add it to advised in internal/report/program.go", name, name)
+			t.Errorf("the help of %s names it \"capsize %s\"", name, name)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 
 var buildCapsize = sync.OnceValues(func() (string, error) {
 	// Only child processes read these sources. Listing them makes "go test" discard its cached result when one of them changes.
-	for _, dir := range []string{"testdata", "guest"} {
+	for _, dir := range []string{"testdata", "../guest"} {
 		if err := filepath.WalkDir(dir, func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
 			return "", err
 		}

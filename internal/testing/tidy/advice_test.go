@@ -26,7 +26,7 @@ func TestAdviceNamesSettingsAndCommandsAsData(t *testing.T) {
 
 	settings := 0
 	for _, source := range productSources(t) {
-		isAboutFlags := strings.HasPrefix(source.path, "cmd/") // a command has flags of its own with these names
+		isAboutFlags := beginsWithAny(source.path, commands) // a command has flags of its own with these names
 		for node := range ast.Preorder(source.file) {
 			switch name, text := firstArgument(node); name {
 			case "Try", "Tryf", "Do", "remedy.Textf", "remedy.Plain":

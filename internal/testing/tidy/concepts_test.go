@@ -43,7 +43,7 @@ var concepts = []concept{
 		name:    "executing a plan",
 		pattern: `^(harness\.(Run|Build)|virtualtime\.(Run|Record)|pool\.(RunInWorker|Serve)|[\w.()]*Parts(\(\))?\.(Resolve|Seeds))\(`,
 		within:  commandLine,
-		except:  []string{"internal/series/runner/"},
+		except:  []string{"internal/series/runner/", "internal/debug/investigate/"}, // the second replays inside a Go test, which has no plan
 		instead: "call a method of runner.Runner",
 		planted: []string{"harness.Run(ctx, test)", "a.runner().Parts.Seeds(given, p)"},
 	}, {
@@ -57,7 +57,7 @@ var concepts = []concept{
 		name: "a suggested command",
 		pattern: `^"[^"]*\bcapsize [a-z]+( [^"]*)? " \+ [^"]|^fmt\.\w+f\((\w+, )?"[^"]*\bcapsize [a-z]+( --[a-z-]+)* %s|` +
 			`^strings\.(Cut|Trim|Replace)\w*\([\w.]*\.(Repro|Command|Bisect),`,
-		except:  []string{"internal/text/cmdline/"},
+		except:  []string{"internal/text/cmdline/", "internal/report/runreport/gather.go"}, // the second has a stored constant
 		instead: "build a cmdline.Command",
 		planted: []string{
 			`_ = "capsize repro " + shell.Path(ref)`, `fmt.Fprintf(w, "do capsize explain %s", run)`,
