@@ -18,21 +18,21 @@ const ResultsSchema = "capsize.results/3"
 // ErrOtherResults is wrapped by the error of [ReadResults] if the results have the format of another version.
 var ErrOtherResults = errors.New("the file was written by a different version of capsize")
 
-// ReadResults reads results.json of a run. It refuses those of earlier versions, because their verdict meant something
-// else: [Open] and [Judge] say what the run shows. `capsize check --save` replaces them.
-func ReadResults(folder store.Folder) (Results, error) {
+// ReadResults reads the results.json in the directory of a run. It refuses one with an earlier schema, because its
+// verdict meant something else: [Open] and [Judge] say what the run shows. `capsize check --save` replaces it.
+func ReadResults(dir string) (Results, error) {
+	folder := store.Folder{Dir: dir}
 	var file storedResults
 	err := folder.ReadJSON(store.ResultsFile, &file)
-	res := file.current()
-	if err != nil && (res.Schema == "" || res.Schema == ResultsSchema) { // others may have values of other types
+	if err != nil && (file.Schema == "" || file.Schema == ResultsSchema) { // others may have values of other types
 		return Results{}, err
 	}
-	if res.Schema != ResultsSchema {
+	if file.Schema != ResultsSchema {
 		return Results{}, fmt.Errorf("%s has schema %q, expected %q: %w; recheck the run with %s",
-			folder.Path(store.ResultsFile), res.Schema, ResultsSchema, ErrOtherResults, cmdline.New("check", folder.Dir).Enable("save"))
+			folder.Path(store.ResultsFile), file.Schema, ResultsSchema, ErrOtherResults, cmdline.New("check", dir).Enable("save"))
 	}
-	res.Dir = folder.Dir
-	return res, nil
+	file.Dir = dir
+	return file.current(), nil
 }
 
 // Results is the content of results.json: the verdict on a run, and everything that the reports show except the history
@@ -99,7 +99,7 @@ type Results struct {
 	Dir        string   `json:"-"`     // the run's folder on this machine
 	// UnreliableTiming says why timeouts and latencies are inconclusive, for example because the host was overloaded.
 	UnreliableTiming string `json:"unreliable_timing,omitempty"`
-	// Phrases describe the operations in reports, by function. Only earlier versions stored results without them.
+	// Phrases describe the operations in reports, by function.
 	Phrases map[string]Phrase `json:"phrases,omitzero"`
 	// Unsimulated lists what nodes did that the simulator cannot reproduce. The same action of several nodes is listed once.
 	Unsimulated []Event `json:"unsimulated,omitempty"`
@@ -143,7 +143,11 @@ type Results struct {
 // Save writes results.json into the run's folder and makes latest point to it.
 func (res *Results) Save(folder store.Folder) error {
 	res.Dir = folder.Dir
-	if err := folder.WriteJSON(store.ResultsFile, res); err != nil {
+	file := struct {
+		*Results
+		Revision int `json:"revision"` // see storedResults
+	}{res, len(resultsMigrations)}
+	if err := folder.WriteJSON(store.ResultsFile, file); err != nil {
 		return err
 	}
 	return folder.Point(res.Verdict == Invalid)

@@ -159,7 +159,7 @@ func TestOnlyResultsWithoutEffectsGetThemFromTheName(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	res, err := harness.ReadResults(folder)
+	res, err := harness.ReadResults(folder.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

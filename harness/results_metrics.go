@@ -26,8 +26,3 @@ func (res *Results) ClientTime(h history.History, info RunInfo) iter.Seq[record.
 func (res *Results) Timeline(h history.History, info RunInfo) availability.Timeline {
 	return facts.Timeline(h, info, res.WrongOps())
 }
-
-// MeasureServed sets [FaultResult].Served of each fault, which the stored results of earlier releases lack.
-func (res *Results) MeasureServed(h history.History, info RunInfo) {
-	res.Faults = facts.WithServed(res.Faults, h, info, res.WrongOps())
-}

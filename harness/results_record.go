@@ -17,13 +17,28 @@ type Recorded struct {
 	Info    RunInfo
 	History history.History
 	Events  []Event
-
-	claimed bool // the record is of an earlier version: see readInfo
 }
 
-// Open reads a run's folder. A run that was killed is read as far as it got. The files that are not there yet are
+// ReadInfo reads the run.json in the directory of a run.
+func ReadInfo(dir string) (RunInfo, error) {
+	rec, err := readInfo(store.Folder{Dir: dir})
+	return rec.Info, err
+}
+
+// readInfo returns the part of a record that is in run.json.
+func readInfo(folder store.Folder) (Recorded, error) {
+	var file storedRun
+	if err := folder.ReadJSON(store.RunFile, &file); err != nil {
+		return Recorded{}, err
+	}
+	migrate(&file, runMigrations)
+	return Recorded{Info: file.RunInfo, Events: file.Notices}, nil
+}
+
+// Open reads a run's directory. A run that was killed is read as far as it got. The files that are not there yet are
 // taken as empty, but run.json must be there.
-func Open(folder store.Folder) (Recorded, error) {
+func Open(dir string) (Recorded, error) {
+	folder := store.Folder{Dir: dir}
 	rec, err := readInfo(folder)
 	if err != nil {
 		return rec, err
@@ -50,7 +65,10 @@ func (rec *Recorded) complete(h history.History, folder store.Folder) error {
 		rec.History.Retention = history.DiscardsRecords
 	}
 	events, err := history.ReadLines[Event](folder.Path(store.EventsFile))
-	rec.Events = append(rec.Events, withActions(events)...)
+	for i := range events {
+		migrate(&events[i], eventMigrations)
+	}
+	rec.Events = append(rec.Events, events...)
 	if slices.ContainsFunc(events, func(e Event) bool { return e.Kind == ClientFailed }) {
 		rec.History.Unclear = "a client failed, so the history may have wrong responses, or outages that the system never had"
 	}
@@ -78,7 +96,7 @@ func readHistory(path string) (history.History, error) {
 
 // facts returns the run as the judge reads it.
 func (rec Recorded) facts() facts.Record {
-	return facts.Record{Info: rec.Info, History: rec.History, Events: rec.Events, Claimed: rec.claimed}
+	return facts.Record{Info: rec.Info, History: rec.History, Events: rec.Events}
 }
 
 // WorkloadHistory returns the history for the workload's checker. It leaves out the requests of an [Application], which belong to no

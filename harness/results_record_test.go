@@ -19,7 +19,7 @@ func TestAStoredRunKnowsItsRetention(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, store.RunFile), []byte(info), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		rec, err := harness.Open(store.Folder{Dir: dir})
+		rec, err := harness.Open(dir)
 		if err != nil || rec.History.Retention != want {
 			t.Errorf("%s: retention %d, want %d (%v)", info, rec.History.Retention, want, err)
 		}

@@ -124,7 +124,7 @@ func TestAPanicBeforeTheLoadIsAFinding(t *testing.T) {
 				t.Fatalf("%s: %s", res.Verdict, res.Reason)
 			}
 
-			rec, err := Open(store.Folder{Dir: res.Dir})
+			rec, err := Open(res.Dir)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -174,7 +174,7 @@ func TestEventsAreReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	want := []Event{{At: time.Second, Kind: NodeLeads, Node: "n1", Term: 7}}
 	if err != nil || !slices.Equal(rec.Events, want) {
 		t.Fatalf("%+v, %v", rec.Events, err)
@@ -188,7 +188,7 @@ func TestEventsAreReadBack(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Open(store.Folder{Dir: res.Dir})
+		_, err := Open(res.Dir)
 		if (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: %v", text, err)
 		}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
@@ -31,7 +30,7 @@ func wantVerdict(t *testing.T, test harness.Test, want harness.Validity) (res ha
 	if err != nil || res.Verdict != want {
 		t.Fatalf("got %s (%s), want %s; error %v", res.Verdict, res.Reason, want, err)
 	}
-	rec, err := harness.Open(store.Folder{Dir: res.Dir})
+	rec, err := harness.Open(res.Dir)
 	if again := harness.Judge(t.Context(), rec, test.Workload.Checker, harness.Budget{}); err != nil || again.Verdict != want {
 		t.Fatalf("the stored run is %s (%s); error %v", again.Verdict, again.Reason, err)
 	}

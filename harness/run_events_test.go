@@ -73,7 +73,7 @@ func TestTheHistoryOfAClientThatFailedIsNeverChecked(t *testing.T) {
 	if err == nil || res.Verdict != Error || res.Error != "an extra line" || res.Checks[0].Verdict != Unknown {
 		t.Fatalf("%s: %s, %+v, error %v", res.Verdict, res.Reason, res.Checks, err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if again := Judge(t.Context(), rec, test.Workload.Checker, Budget{}); err != nil || again.Verdict != Error || again.Checks[0].Verdict != Unknown {
 		t.Errorf("checked again: %s: %s, %+v, error %v", again.Verdict, again.Reason, again.Checks, err)
 	}

@@ -35,7 +35,7 @@ const interruptedTime = 20 * time.Second
 // be stopped is a note beside the verdict.
 func (r *run) judge(ctx context.Context, failure error, stopped func() error) (Results, error) {
 	failure = r.finish(ctx, failure)
-	recorded, err := Open(r.folder)
+	recorded, err := Open(r.folder.Dir)
 	failure = errors.Join(failure, err)
 	if failure != nil { // run.json may be what could not be written
 		recordFailure(&r.info, failure)

@@ -82,7 +82,7 @@ func TestARunWithoutAnEndIsUnfinished(t *testing.T) {
 	if err != nil || res.Unfinished {
 		t.Fatalf("unfinished %t, %v", res.Unfinished, err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // ledger is the state that the invariant of a [ledgerTest] looks at.
@@ -193,7 +192,7 @@ func TestInvariantsAreEvaluatedBetweenFaults(t *testing.T) {
 				}
 				c.compare(t, res)
 
-				stored, err := Open(store.Folder{Dir: res.Dir})
+				stored, err := Open(res.Dir)
 				if again := Judge(t.Context(), stored, test.Workload.Checker, Budget{}); err != nil || again.Reason != res.Reason {
 					t.Errorf("from disk: %s, error %v", again.Reason, err)
 				}

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -122,7 +121,7 @@ func TestAnInvariantIsDecidedWhenTheWorkHasSettled(t *testing.T) {
 				t.Errorf("waited %s, want at most %d s", waited, c.waited)
 			}
 
-			stored, err := Open(store.Folder{Dir: res.Dir})
+			stored, err := Open(res.Dir)
 			if again := Judge(t.Context(), stored, test.Workload.Checker, Budget{}); err != nil || again.Reason != res.Reason {
 				t.Errorf("from disk: %s, error %v", again.Reason, err)
 			}

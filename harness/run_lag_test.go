@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
@@ -78,7 +77,7 @@ func TestOnlyAReplicaThatIsStuckHasFailedToRecover(t *testing.T) {
 			r.info.Exclusions = []Exclusion{{Fault: "unplug"}}
 		}, Unknown, "do not cover"},
 	} {
-		rec, err := Open(store.Folder{Dir: run.Dir})
+		rec, err := Open(run.Dir)
 		rec.Events = slices.DeleteFunc(rec.Events, func(e Event) bool { return e.Kind != NodeLags })
 		if err != nil || len(rec.Events) != 2 {
 			t.Fatalf("events %+v, error %v", rec.Events, err)

@@ -12,12 +12,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 func recordedOf(t *testing.T, res Results) Recorded {
 	t.Helper()
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

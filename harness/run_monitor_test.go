@@ -100,7 +100,7 @@ func TestTheMonitorStopsARunOnlyIfTheJudgeFindsAViolation(t *testing.T) {
 				t.Errorf("the monitor stops the run: %t, error %v", stops, err)
 			}
 
-			rec, err := harness.Open(folder)
+			rec, err := harness.Open(folder.Dir)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // attempt is a call as a server sees it. The fault of [fakeTest] lasts from 3 s to 5 s, and the load ends at 10 s.
@@ -167,7 +165,7 @@ func TestRecoveryIsTested(t *testing.T) {
 				t.Fatalf("%s: %s, error %v", res.Verdict, res.Reason, err)
 			}
 
-			stored, err := Open(store.Folder{Dir: res.Dir})
+			stored, err := Open(res.Dir)
 			if again := Judge(t.Context(), stored, test.Workload.Checker, Budget{}); err != nil || again.Reason != res.Reason {
 				t.Errorf("from disk: %s, error %v", again.Reason, err)
 			}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
@@ -71,7 +70,7 @@ func TestClientsGoOnlyToTheRoleThatServes(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		rec, err := Open(store.Folder{Dir: res.Dir})
+		rec, err := Open(res.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}

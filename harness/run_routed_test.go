@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 type describedTarget struct {
@@ -24,7 +22,7 @@ func TestAStoredRunKnowsThatItWasRouted(t *testing.T) {
 			t.Fatalf("want %q, got %s; error %v", want, res.Reason, err)
 		}
 
-		rec, err := Open(store.Folder{Dir: res.Dir})
+		rec, err := Open(res.Dir)
 		if err != nil || rec.History.Pairs[0].Routed != routed {
 			t.Fatalf("the stored history has the wrong routing; error %v", err)
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/prose"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // Test describes a run. It can be run many times. The comments beside the fields give the defaults, which apply to
@@ -218,7 +217,7 @@ func (t Test) checkTuning() error {
 			return refuse("%w", err)
 		}
 		if !setting.appliesIn(t.Runtime) {
-			return refuse("tuning (%s=%s) is supported only in the %s runtime", name, t.Tuning[name], runtimename.Simulation)
+			return refuse("tuning (%s=%s) is supported only in the %s runtime", name, t.Tuning[name], VirtualRuntime)
 		}
 		if err := setting.check(t.Tuning[name]); err != nil {
 			return refuse("invalid value %q for tuning parameter %s: %w", t.Tuning[name], name, err)

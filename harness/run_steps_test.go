@@ -59,7 +59,7 @@ func TestJudgingTheFolderAgainAgrees(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestARunRecordsWhatItsOperationsDo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if err != nil || !rec.History.Pairs[0].OnlyReads() {
 		t.Fatalf("the stored run has the accesses %v (%v)", rec.Info.Accesses, err)
 	}
@@ -256,7 +256,7 @@ func TestACallThatIgnoresItsDeadlineIsAbandoned(t *testing.T) {
 	if err != nil || res.Ops.Hung != 1 {
 		t.Fatalf("%d hung, error %v", res.Ops.Hung, err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

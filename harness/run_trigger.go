@@ -12,7 +12,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 	"github.com/capsize-dev/capsize/internal/text/prose"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // supported returns an error if the trigger depends on a node that the cluster does not have, or on an event that it cannot report.
@@ -30,7 +29,7 @@ func (t Trigger) supported(cluster Cluster, names []string, optional bool) error
 
 func (t Trigger) needsServer() error {
 	return fmt.Errorf("the trigger %q needs a server in the %s runtime: capsize can see inside a node only when it simulates its program",
-		t, runtimename.Simulation)
+		t, VirtualRuntime)
 }
 
 // checkTriggers returns an error if a strike waits for a fault that is not in the schedule, or if it is to come before an event and
@@ -60,7 +59,7 @@ func checkTriggers(schedule [][]Strike, runtime string) error {
 		}
 		if s.When.After < 0 && runtime != VirtualRuntime && !s.Optional {
 			return fmt.Errorf("the trigger %q needs the %s runtime: "+
-				"capsize can inject a fault before an event only in deterministic simulation", s.When, runtimename.Simulation)
+				"capsize can inject a fault before an event only in deterministic simulation", s.When, VirtualRuntime)
 		}
 	}
 	return checkWaitingLanes(schedule)

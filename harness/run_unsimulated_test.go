@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
@@ -32,8 +31,9 @@ func TestUnsimulatedEventsAreMerged(t *testing.T) {
 func TestEarlierEventsGetTheirAction(t *testing.T) {
 	earlier := unsimulatedOn("n1")
 	earlier.Action = ""
-	if got := withActions([]Event{earlier}); got[0] != unsimulatedOn("n1") {
-		t.Errorf("got %+v", got[0])
+	migrate(&earlier, eventMigrations)
+	if earlier != unsimulatedOn("n1") {
+		t.Errorf("got %+v", earlier)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestAnUnsimulatedEventMakesFindingsInconclusive(t *testing.T) {
 				t.Fatalf("got %v (%s) with the notes %q, %v", res.Verdict, res.Reason, res.Notes, err)
 			}
 
-			saved, err := ReadResults(store.Folder{Dir: res.Dir})
+			saved, err := ReadResults(res.Dir)
 			if err != nil || len(saved.Unsimulated) != 1 || !strings.Contains(saved.Unsimulated[0].Log, "main.watch()") {
 				t.Errorf("results.json has %+v, %v", saved.Unsimulated, err)
 			}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
 // ruled is a target whose clusters know their leader and count the queries after they were stopped.
@@ -105,7 +104,7 @@ func TestARunCanBeWatched(t *testing.T) {
 				t.Errorf("shown %d times: led %d, hurt %d, checked %d, %d ok of %d", shows.Load(), led, hurt, checked,
 					answered, res.Ops.OK)
 			}
-			rec, err := Open(store.Folder{Dir: res.Dir})
+			rec, err := Open(res.Dir)
 			if err != nil || len(rec.Events) != 1 || rec.Events[0].Kind != NodeLeads || rec.Events[0].Node != "n2" {
 				t.Errorf("the leader is not on record: %+v, %v", rec.Events, err)
 			}
@@ -157,7 +156,7 @@ func TestAnElectionNamesTheLeadersOfOtherShards(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := Open(store.Folder{Dir: res.Dir})
+	rec, err := Open(res.Dir)
 	var got []string
 	for _, e := range rec.Events {
 		got = append(got, e.Node+" with "+e.OtherLeaders)

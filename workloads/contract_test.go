@@ -13,7 +13,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/record"
-	runs "github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -190,7 +189,7 @@ func TestARunWithoutCompareAndSetIsValid(t *testing.T) {
 				t.Errorf("%s: %+v", name, o)
 			}
 
-			stored, err := harness.Open(runs.Folder{Dir: run.Dir})
+			stored, err := harness.Open(run.Dir)
 			again := harness.Judge(t.Context(), stored, w.Checker, harness.Budget{})
 			if err != nil || again.Verdict != harness.Valid || again.LeftOut.String() != "no compare-and-set: tested reads and writes" {
 				t.Errorf("%s: from disk, the run is %s and left out %v (%v)", name, again.Verdict, again.LeftOut, err)

@@ -63,12 +63,12 @@ jobs:
           check() { capsize run ${{ matrix.target }} --nemesis kill:one --seed 1 "$@" || [ $? = 6 ]; }
           check --runtime containers
           image=$(jq -r 'first(.versions | keys[] | select(startswith("image "))) | ltrimstr("image ")' results/runs/latest/run.json)
-          check --runtime virtual --image "$image"
+          check --runtime simulation --image "$image"
           check --runtime containers --in-docker
 
           # A built-in target replaces the entrypoint. An image that capsize builds has none of its own.
           if [[ $image != capsize-* ]]; then
-            IMAGE=$image capsize run .github/vendor-image.yaml --allow-command --runtime virtual --nemesis none --time-limit 5s --seed 1
+            IMAGE=$image capsize run .github/vendor-image.yaml --allow-command --runtime simulation --nemesis none --time-limit 5s --seed 1
             jq --exit-status '.unsimulated == null' results/runs/latest/results.json
           fi
       - if: failure()

@@ -115,7 +115,7 @@ func TestADiskThatFillsUp(t *testing.T) {
 func TestADiskThatFillsUpInSimulation(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
-	p := launch(t, "run", "raft", "--json", "--runtime", "virtual", "--nemesis", "none", "--time-limit", "2m", "--seed", "1", "--out", smallDisk(t))
+	p := launch(t, "run", "raft", "--json", "--runtime", "simulation", "--nemesis", "none", "--time-limit", "2m", "--seed", "1", "--out", smallDisk(t))
 	p.exits(t, cliEnvironment)
 	if res := p.results(t); res.ErrorKind != record.ErrorDiskFull || res.Ops.OK == 0 {
 		t.Errorf("the error is %q of the kind %q, with %d ok", res.Error, res.ErrorKind, res.Ops.OK)

@@ -154,7 +154,7 @@ func TestARunCanBeRunAgain(t *testing.T) {
 	}
 
 	// These runs must be valid, and on a busy host two seconds of real time can have too few operations for that.
-	calm := launch(t, append([]string{"run", "raft", "--runtime", "virtual", "--nemesis", "none"}, load...)...)
+	calm := launch(t, append([]string{"run", "raft", "--runtime", "simulation", "--nemesis", "none"}, load...)...)
 	calm.exits(t, 0)
 	again := launch(t, "run", calm.folder(t).Path("repro.yaml"))
 	again.exits(t, 0)

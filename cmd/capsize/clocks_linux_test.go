@@ -12,7 +12,7 @@ import (
 // Where the last write wins, the clocks decide which side of a cut loses its writes. Raft never looks at them.
 func TestWrongClocksInVirtualTime(t *testing.T) {
 	wrong := func(target, shift string) map[int]bool {
-		res := capsizetest.Run(t, "run", target, "--runtime", "virtual", "--nemesis", "partition:n1|n2,n3 + clock:n1:"+shift, "-n", "3",
+		res := capsizetest.Run(t, "run", target, "--runtime", "simulation", "--nemesis", "partition:n1|n2,n3 + clock:n1:"+shift, "-n", "3",
 			"--time-limit", "10s", "--rate", "50", "--seed", "1", "--json", "--out", t.TempDir())
 		seen := slices.ContainsFunc(res.Faults, func(f record.FaultResult) bool { return f.Lane == 1 && f.TookEffect })
 		if res.Error != "" || seen != (target == "lww") {

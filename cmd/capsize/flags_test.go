@@ -31,7 +31,7 @@ func TestFlagsThatNodesNeverSeeKeepTheHistory(t *testing.T) {
 	}
 
 	// The bug is certain to be found, and the load ends before --fail-fast first checks the history.
-	plain := []string{"raft/lost-append", "--runtime", "virtual", "--nodes", "3", "--concurrency", "30", "--rate", "2000",
+	plain := []string{"raft/lost-append", "--runtime", "simulation", "--nodes", "3", "--concurrency", "30", "--rate", "2000",
 		"--time-limit", "900ms", "--nemesis", "none", "--tuning", "disks=5ms"}
 	dir, want := history(plain...)
 	unseen := [][]string{

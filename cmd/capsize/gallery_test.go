@@ -112,7 +112,7 @@ func TestGallery(t *testing.T) {
 			if size.Size() > largestHistory {
 				t.Errorf("the history has %d bytes, more than %d", size.Size(), largestHistory)
 			}
-			kept, err := harness.ReadResults(store.Folder{Dir: folder})
+			kept, err := harness.ReadResults(folder)
 			if err != nil {
 				t.Fatal(err)
 			}

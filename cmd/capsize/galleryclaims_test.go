@@ -71,7 +71,7 @@ func readStoredComparison(t *testing.T, name string) storedComparison {
 		row.Runs = slices.DeleteFunc(row.Runs, func(run *storedRun) bool { return run.Dir == "" })
 		for _, run := range row.Runs {
 			var err error
-			if run.results, err = harness.ReadResults(unpacked(t, path.Join(gallery, "compared", name, run.Dir))); err != nil {
+			if run.results, err = harness.ReadResults(unpacked(t, path.Join(gallery, "compared", name, run.Dir)).Dir); err != nil {
 				t.Fatalf("%s, %s: %v", name, row.Target, err)
 			}
 		}
@@ -165,7 +165,7 @@ func TestRecordedComparisonsAgreeWithTheirRuns(t *testing.T) {
 		}
 	}
 	for _, e := range exhibits() {
-		results, err := harness.ReadResults(store.Folder{Dir: path.Join(gallery, e.name)})
+		results, err := harness.ReadResults(path.Join(gallery, e.name))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -110,7 +110,7 @@ func TestManualPagesOfTheGallery(t *testing.T) {
 	}
 	var histories []indexLink
 	for _, e := range exhibits() {
-		results, err := harness.ReadResults(store.Folder{Dir: path.Join(gallery, e.name)})
+		results, err := harness.ReadResults(path.Join(gallery, e.name))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -203,7 +203,7 @@ func (o overlay) build(t *testing.T) (program string) {
 // mistakeSeeds is the length of a search in the nightly tier.
 const mistakeSeeds = 200
 
-// runWithMistake makes the run that `capsize run raft --runtime virtual --runs N` has for a seed, with a mistake switched on. It returns
+// runWithMistake makes the run that `capsize run raft --runtime simulation --runs N` has for a seed, with a mistake switched on. It returns
 // the results and the CPU time.
 func runWithMistake(t *testing.T, program, mistake string, seed uint64) (harness.Results, time.Duration) {
 	t.Helper()

@@ -55,13 +55,6 @@ func noArgs(c *cobra.Command, args []string) error {
 		Try(c.CommandPath() + " --help")
 }
 
-// renamed has the old names of flags, which are deprecated. They still work, and so do their environment variables.
-var renamed = func() map[string]string {
-	names := planflags.OldNames()
-	names["output"] = "file"
-	return names
-}()
-
 // ignoreEnvironment keeps [fromEnvironment] from setting some flags.
 func ignoreEnvironment(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
@@ -72,22 +65,16 @@ func ignoreEnvironment(flags *pflag.FlagSet, names ...string) {
 // fromEnvironment sets every flag that was not typed from its environment variable: --op-timeout from
 // CAPSIZE_OP_TIMEOUT. It also reads the env files.
 func fromEnvironment(c *cobra.Command) (err error) {
-	set := func(f *pflag.Flag, name string) {
-		variable := "CAPSIZE_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		variable := "CAPSIZE_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
 		value, found := os.LookupEnv(variable)
-		if f.Changed || !found || name == "help" || f.Annotations[planflags.TypedOnly] != nil {
+		if f.Changed || !found || f.Name == "help" || f.Annotations[planflags.TypedOnly] != nil {
 			return
 		}
-		if e := c.Flags().Set(name, value); e != nil {
+		if e := c.Flags().Set(f.Name, value); e != nil {
 			err = errors.Join(err, wrongValue(variable+"=", f, value, e))
 		}
-	}
-	c.Flags().VisitAll(func(f *pflag.Flag) { set(f, f.Name) })
-	for old := range renamed {
-		if f := c.Flags().Lookup(old); f != nil {
-			set(f, old)
-		}
-	}
+	})
 	if unreadable := envfile.Load(); unreadable != nil && err == nil {
 		return advice.Refuse("%v", unreadable).Try("correct the file, or unset " + envfile.ListVariable)
 	}

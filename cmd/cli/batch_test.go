@@ -98,7 +98,7 @@ func TestManyRunsRespectTheCheckTimeout(t *testing.T) {
 		t.Skip("starts worker processes for several runs")
 	}
 	t.Parallel()
-	for _, target := range []string{"raft --runtime virtual", "simulated"} {
+	for _, target := range []string{"raft --runtime simulation", "simulated"} {
 		args := "run " + target + " --workload register --nemesis none --nodes 3 --rate 400 --time-limit 1s --runs 2 --json --check-timeout 1ns"
 		cmd := exec.CommandContext(t.Context(), "capsize", strings.Fields(args)...) // TestMain puts it on the PATH
 		cmd.Dir = t.TempDir()

@@ -28,7 +28,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -38,7 +37,6 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/capsize-dev/capsize/cmd/cli/internal/indocker"
 	"github.com/capsize-dev/capsize/harness"
@@ -187,9 +185,6 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.demoCommand(), a.mergeCommand(), a.checkCommand(), a.explainCommand(), a.powerCommand(),
 		a.lsCommand(), a.showCommand(), a.listCommand(), a.doctorCommand(), a.cleanCommand(), a.versionCommand(),
 		a.serveCommand(), a.trustCommand(), a.jobCommand(), a.manCommand())
-	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		return pflag.NormalizedName(cmp.Or(renamed[name], name))
-	})
 	root.SetHelpCommand(helpCommand())
 	formatHelp(root)
 	return root

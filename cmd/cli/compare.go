@@ -150,7 +150,7 @@ func (m *compareFlags) bind(flags *pflag.FlagSet) {
 	flags.Float64Var(&p.Rate, "rate", p.Rate, "request rate in ops/s; some --for use cases have a lower default")
 	flags.DurationVar(&p.FaultDuration, "fault-duration", p.FaultDuration,
 		"duration of each fault; the default is extended for targets that fail over slowly")
-	planflags.BindRuntime(flags, &m.Runtime,
+	flags.StringVar(&m.Runtime, "runtime", m.Runtime,
 		`runtime for the datastores and for "go run" servers: containers or native; or simulation, for all targets`)
 	planflags.BindServer(flags, &m.Own)
 	flags.Uint64Var(&m.seed, "seed", m.seed, "seed for each target's first run; later runs use consecutive seeds")
@@ -175,7 +175,7 @@ func (m *compareFlags) accept(flags *pflag.FlagSet) (err error) {
 	if !flags.Changed("rate") && p.Rate == compare.DefaultRate {
 		p.Rate = 0
 	}
-	if !flags.Changed("fault-duration") && !flags.Changed("duration") && p.FaultDuration == compare.DefaultFaultDuration {
+	if !flags.Changed("fault-duration") && p.FaultDuration == compare.DefaultFaultDuration {
 		p.FaultDuration = 0
 	}
 	if flags.Changed("seed") || m.seed != usualComparison.seed {

@@ -30,7 +30,7 @@ func TestTheComparisonIsAlwaysPrinted(t *testing.T) {
 }
 
 func TestASimulatedComparisonHasTheVendorsTimeouts(t *testing.T) {
-	for arguments, want := range map[string]bool{"": false, "--runtime virtual": true, "--runtime virtual --defaults=false": false} {
+	for arguments, want := range map[string]bool{"": false, "--runtime simulation": true, "--runtime simulation --defaults=false": false} {
 		m := usualComparison
 		m.Conditions = plans.Plan{Rate: compare.DefaultRate, FaultDuration: compare.DefaultFaultDuration}
 		var flags pflag.FlagSet

@@ -144,7 +144,7 @@ func (a *app) readExport(ref, out string, e export) (history.History, error) {
 
 // historyOf returns the history of a run as its checker gets it.
 func historyOf(folder store.Folder) (history.History, error) {
-	run, err := harness.Open(folder)
+	run, err := harness.Open(folder.Dir)
 	switch {
 	case err != nil:
 		return run.History, advice.Refuse("%v", err)

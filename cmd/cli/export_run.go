@@ -10,7 +10,6 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/gotest"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/series/console"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
@@ -41,8 +40,7 @@ func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout
 	if err := replaceWith(ctx, e.file, folder.Pack); err != nil {
 		return err
 	}
-	var info harness.RunInfo
-	_ = folder.ReadJSON(store.RunFile, &info) // without it, repro says what is missing
+	info, _ := harness.ReadInfo(folder.Dir) // without it, repro says what is missing
 	fmt.Fprintln(a.Stderr, "wrote", e.file)
 	console.PrintSteps(a.Stderr, cmdline.New("repro", e.file).Allowing(info.NeedsTrust()).Typed())
 	return nil

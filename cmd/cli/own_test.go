@@ -52,7 +52,7 @@ func TestPartsOfYourOwn(t *testing.T) {
 		"__complete run --nemesis am":                            "amnesia",
 		"run scoreboard --workload high-score --nemesis amnesai": `did you mean "amnesia"?`,
 		"show nowhere":                                           "list them with own ls",
-		"run " + strings.Join(load, " ") + " --nemesis amnesia --rate 300 --runtime virtual --out " + runs: "VIOLATION",
+		"run " + strings.Join(load, " ") + " --nemesis amnesia --rate 300 --runtime simulation --out " + runs: "VIOLATION",
 		"repro --help":    "own repro latest-failed",
 		"completion bash": "__start_own",
 	} {

@@ -30,7 +30,7 @@ type terminal struct {
 const awkward = "my  \"runs\"\tit's\n$HOME <&> \\"
 
 // staleReads is a short run in virtual time that finds a violation.
-const staleReads = "raft/local-reads --runtime virtual --nodes 3 --rate 400 --time-limit 2s --interval 1s --fault-duration 500ms"
+const staleReads = "raft/local-reads --runtime simulation --nodes 3 --rate 400 --time-limit 2s --interval 1s --fault-duration 500ms"
 
 func newTerminal(t *testing.T, env ...string) terminal {
 	t.Helper()
@@ -125,7 +125,7 @@ func TestTheCommandsOfAMergedNightlyRunCanBePasted(t *testing.T) {
 		t.Skip("performs a nightly run")
 	}
 	s := newTerminal(t)
-	const plan = `{target: lww, runtime: virtual, require: linearizable, nemesis: partition, nodes: 3, rate: 100, time_limit: 3s, seed: 1}`
+	const plan = `{target: lww, runtime: simulation, require: linearizable, nemesis: partition, nodes: 3, rate: 100, time_limit: 3s, seed: 1}`
 	printed := s.run(`echo '`+plan+`' >plan.yaml; capsize nightly plan.yaml --runs 1 --out part`, cli.ExitViolation)
 	printed += s.run(`capsize merge part --out "$AWKWARD"`, cli.ExitViolation)
 	s.run(`rm -r part`, 0)
@@ -144,7 +144,7 @@ func TestAVariableByNameIsInNoOutput(t *testing.T) {
 	printed += s.run(`capsize show --full`, cli.ExitViolation)
 	printed += s.run(`capsize repro latest-failed --allow-command`, cli.ExitViolation)
 	printed += s.run(`capsize export latest-failed --allow-command --to gotest`, 0)
-	const plan = `{target: lww, runtime: virtual, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`
+	const plan = `{target: lww, runtime: simulation, nemesis: none, time_limit: 1s, rate: 50, env: [PW], seed: 1}`
 	printed += s.run(`echo '`+plan+`' >plan.yaml; capsize run plan.yaml --allow-command --require nothing`, cli.ExitValid, cli.ExitUnknown)
 	if strings.Contains(printed, secret) || !strings.Contains(printed, "--env PW") {
 		t.Errorf("want the name and not the value:\n%s", printed)

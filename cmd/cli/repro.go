@@ -7,7 +7,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/repro"
 	"github.com/capsize-dev/capsize/internal/host/store"
-	"github.com/capsize-dev/capsize/internal/series/planflags"
 )
 
 // defaultAttempts is how often a run is repeated. A violation that shows in one run of seven is then met with 95 %
@@ -107,7 +106,8 @@ different exit codes, repro uses the one that comes first in this list: 1, 4, 3,
 	c.Flags().BoolVar(&r.UntilFail, "until-fail", false, "repeat until the violation recurs (use --runs to set a limit)")
 	c.Flags().BoolVar(&r.Bisect, "bisect", false, "use the exit codes of git bisect run: 0 (good), 1 (bad) or 125 (skip)")
 	c.Flags().BoolVar(&r.Futures, "futures", false, "test a fix by running futures of a simulated run from its decisive moment")
-	planflags.BindRuntime(c.Flags(), &r.Runtime, "repeat the run in another runtime; with simulation, search there for its violation")
+	c.Flags().StringVar(&r.Runtime, "runtime", "",
+		"repeat the run in another runtime; with simulation, search there for its violation")
 	bindServerSettings(c.Flags(), &r.Settings)
 	ignoreEnvironment(c.Flags(), "env", "option", "futures", "runtime")
 	return c

@@ -136,8 +136,7 @@ func (a *app) introduceSimulated(ctx context.Context, run seriesreport.Run, p pl
 // repeats reports whether a second simulation of a run has the same history. A supervised run has had one already.
 func (a *app) repeats(ctx context.Context, run seriesreport.Run, p plans.Plan) bool {
 	folder := store.Folder{Dir: run.Results.Dir}
-	var info harness.RunInfo
-	if err := folder.ReadJSON(store.RunFile, &info); err == nil && info.Repeated && info.Divergence == "" {
+	if info, err := harness.ReadInfo(folder.Dir); err == nil && info.Repeated && info.Divergence == "" {
 		return true
 	}
 

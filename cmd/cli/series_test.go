@@ -32,7 +32,7 @@ func TestASeedIsTheSameRunInEveryCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 
 	for seed, nemesis := range map[uint64]string{3: "swarm", 4: "partition,pause,kill"} {
-		writeFile(t, "plan.yaml", fmt.Sprintf("target: raft\nruntime: virtual\nrate: 1\ntime_limit: 3s\nseed: %d\n", seed))
+		writeFile(t, "plan.yaml", fmt.Sprintf("target: raft\nruntime: simulation\nrate: 1\ntime_limit: 3s\nseed: %d\n", seed))
 		var first string
 		for _, arguments := range []string{"run --runs 2", "run --runs 2 --bisect lost", "repro --runs 1", "nightly --runs 1"} {
 			out := t.TempDir()

@@ -30,12 +30,12 @@ func resultsWithoutPages(t *testing.T) string {
 	t.Helper()
 	testtier.Checkout(t, "../..")
 	dir := t.TempDir()
-	const plan = "{target: lww, require: linearizable, nemesis: partition, runtime: virtual, time_limit: 2s, rate: 100}"
+	const plan = "{target: lww, require: linearizable, nemesis: partition, runtime: simulation, time_limit: 2s, rate: 100}"
 	if err := os.WriteFile(filepath.Join(dir, "plan.yaml"), []byte(plan), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	const nightly = "nightly plan.yaml --runs 2"
-	for _, args := range []string{nightly, nightly, "run raft --nemesis kill:one --runtime virtual --time-limit 4s --rate 100 --seed 1"} {
+	for _, args := range []string{nightly, nightly, "run raft --nemesis kill:one --runtime simulation --time-limit 4s --rate 100 --seed 1"} {
 		cmd := exec.CommandContext(t.Context(), "capsize", strings.Fields(args)...)
 		cmd.Dir = dir
 		if said, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() > 1 {

@@ -122,8 +122,8 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 
 	explanation, _ := why.Read(store.Folder{Dir: v.Results.Dir}) // it only says what to try first
 
-	var info harness.RunInfo
-	if err := (store.Folder{Dir: v.Results.Dir}).ReadJSON(store.RunFile, &info); err != nil {
+	info, err := harness.ReadInfo(v.Results.Dir)
+	if err != nil {
 		return err
 	}
 
@@ -243,7 +243,7 @@ func (o shrinkOutcome) save(ctx context.Context) error {
 		return err
 	}
 
-	recorded, err := harness.Open(folder)
+	recorded, err := harness.Open(folder.Dir)
 	if err != nil {
 		return err
 	}

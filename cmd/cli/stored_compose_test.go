@@ -26,7 +26,8 @@ func isComposeRun(t *testing.T, dir string) bool {
 
 func storedInfoOf(t *testing.T, dir string) (info harness.RunInfo) {
 	t.Helper()
-	if err := (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info); err != nil {
+	info, err := harness.ReadInfo(dir)
+	if err != nil {
 		t.Fatal(err)
 	}
 	return info

@@ -124,7 +124,7 @@ func TestStoredPacedFaultsStayPaced(t *testing.T) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			folder := store.Folder{Dir: inProjectOf(t, dir)}
 			decodesWhole[history.Strike](t, folder.Path(store.FaultsFile))
-			run, err := harness.Open(folder)
+			run, err := harness.Open(folder.Dir)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 	"github.com/capsize-dev/capsize/internal/nightly/nights"
 )
 
 func nightIn(t *testing.T, dir string) (night nights.Night) {
 	t.Helper()
-	if err := (store.Folder{Dir: dir}).ReadJSON(nightdir.NightFile, &night); err != nil {
+	night, err := nightdir.ReadNight(dir)
+	if err != nil {
 		t.Fatal(err)
 	}
 	return night

@@ -246,13 +246,9 @@ func decodesWhole[T any](t *testing.T, path string) {
 func TestStoredNights(t *testing.T) {
 	a := newApp(everything(), io.Discard, io.Discard)
 	for _, dir := range stored(t, "night") {
-		var before, after nights.Night
 		out := t.TempDir()
 		printed, exit := command(t, "merge", dir, "--out", out)
-		err := errors.Join(store.Folder{Dir: dir}.ReadJSON(nightdir.NightFile, &before), store.Folder{Dir: out}.ReadJSON(nightdir.NightFile, &after))
-		if err != nil {
-			t.Fatal(err)
-		}
+		before, after := nightIn(t, dir), nightIn(t, out)
 		counts := func(n nights.Night) [5]int {
 			return [5]int{n.Runs + n.Virtual, n.NoVerdict, len(n.New), len(n.Known), n.Found}
 		}

@@ -66,13 +66,6 @@ func commandLines(c *cobra.Command) []string {
 		lines = append(lines, fmt.Sprintf("command %s, or %s", name, alias))
 	}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) { lines = append(lines, flagLines(name, f)...) })
-	for old := range renamed {
-		if f := c.LocalFlags().Lookup(old); f != nil {
-			byOldName := *f
-			byOldName.Name = old
-			lines = append(lines, flagLines(name, &byOldName)...)
-		}
-	}
 	for _, sub := range c.Commands() {
 		lines = append(lines, commandLines(sub)...)
 	}

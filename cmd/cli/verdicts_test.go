@@ -12,11 +12,11 @@ func unwrapped(printed string) string { return strings.Join(strings.Fields(print
 
 func TestAnUnsupportedFaultIsRefusedBeforeTheStart(t *testing.T) {
 	for arguments, want := range map[string]string{
-		"etcd --nodes 3 --nemesis stall:leader": "do --runtime simulation",
-		"redis --nemesis kill,leave":            "this fault needs etcd, NATS, or raft",
-		"raft --nemesis hang":                   "this fault needs the containers, native or simulation runtime",
-		"raft --nemesis unplug":                 "do --runtime containers",
-		"lww --runtime virtual --nemesis leave": "its membership cannot be changed",
+		"etcd --nodes 3 --nemesis stall:leader":    "do --runtime simulation",
+		"redis --nemesis kill,leave":               "this fault needs etcd, NATS, or raft",
+		"raft --nemesis hang":                      "this fault needs the containers, native or simulation runtime",
+		"raft --nemesis unplug":                    "do --runtime containers",
+		"lww --runtime simulation --nemesis leave": "its membership cannot be changed",
 	} {
 		out := t.TempDir()
 		printed, exit := command(t, append(strings.Fields("run "+arguments), "--out", out)...)

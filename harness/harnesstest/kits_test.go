@@ -10,7 +10,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/harnesstest"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
@@ -85,7 +84,7 @@ func recorded(t *testing.T, w harness.Workload, bug string) (h history.History) 
 		if err != nil {
 			t.Fatal(err)
 		}
-		run, err := harness.Open(store.Folder{Dir: results.Dir})
+		run, err := harness.Open(results.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}

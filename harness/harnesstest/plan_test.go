@@ -65,7 +65,7 @@ func TestRunPlanSimulatesOnlyTheComposeProjectThatItLoaded(t *testing.T) {
 
 			parts := plans.Parts{Workloads: workloads.All(), Faults: nemesis.All()}
 			parts.Program = func(plans.Plan) (harness.Target, error) { return virtualRaft("raft"), nil }
-			plan := fmt.Sprintf("compose: %q\nruntime: virtual\nnemesis: none\nrate: 200\ntime_limit: 2s\n", file)
+			plan := fmt.Sprintf("compose: %q\nruntime: simulation\nnemesis: none\nrate: 200\ntime_limit: 2s\n", file)
 			if virtualtime.IsChild() {
 				harnesstest.RunPlan(t, plan, parts)
 				return

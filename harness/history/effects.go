@@ -1,10 +1,7 @@
 package history
 
 import (
-	"strings"
 	"time"
-
-	"github.com/capsize-dev/capsize/internal/contract/faultname"
 )
 
 // Effects says what a fault did to the nodes that it affected. Verdicts and reports depend on the effects and not on the fault's name,
@@ -59,46 +56,4 @@ func (e Effects) LosesPower() bool { return e.LosesUnsynced && !e.FailsDisks }
 // such an effect, because it removes those files too.
 func (e Effects) NeedsStateOnDisk() bool {
 	return e.LosesUnsynced || e.FailsDisks || e.FillsDisks || e.BlocksDisks || e.Damages
-}
-
-// unrecordedEffects has the effects of the faults whose records have none, by kind. It describes earlier releases, so a new fault is
-// never added here.
-var unrecordedEffects = map[string]Effects{
-	"partition": {Partitions: true},
-	"refuse":    {Partitions: true},
-	"pause":     {Pauses: true},
-	"stall":     {Stalls: true},
-	"clock":     {ShiftsClocks: true},
-	"kill":      {Restarts: true},
-	"stop":      {Restarts: true},
-	"flip":      {Restarts: true, Damages: true},
-	"truncate":  {Restarts: true, Damages: true},
-	"admin":     {Administers: true},
-	"interrupt": {Restarts: true, Administers: true},
-	"upgrade":   {Restarts: true, Upgrades: true},
-	"unplug":    {Restarts: true, LosesUnsynced: true},
-	"wipe":      {Restarts: true, ErasesDisks: true},
-	"leave":     {Restarts: true, ErasesDisks: true, RemovesMembers: true},
-}
-
-// unrecordedEffectsOf returns the effects of a strike that an earlier release recorded. The detail of a mixed partition began with
-// its shape.
-func unrecordedEffectsOf(s Strike) Effects {
-	effects := InferEffects(s.Fault)
-	if shape, _, found := strings.Cut(s.Detail, ": "); found && faultname.Parse(s.Fault).Selector == "mixed" {
-		effects.Shape = shape
-	}
-	return effects
-}
-
-// InferEffects returns the effects of a fault whose record has none, from its name. Such a record comes from an earlier release or from
-// another tool. The readers of histories and results call it themselves.
-func InferEffects(fault string) Effects {
-	name := faultname.Parse(fault)
-	effects := unrecordedEffects[name.Kind]
-	switch name.Kind {
-	case "kill", "stop", "pause":
-		effects.Process = name.Argument
-	}
-	return effects
 }

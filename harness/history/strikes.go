@@ -65,24 +65,6 @@ func ReadStrikes(text []byte, name string) ([]Strike, error) {
 	return lastStates(lines), err
 }
 
-// strikeLine is a line of faults.jsonl.
-type strikeLine struct {
-	Strike
-	Effects *Effects `json:"effects"` // nil in the records of earlier releases
-}
-
-func (l strikeLine) strike() Strike {
-	s := l.Strike
-	s.State = cmp.Or(s.State, Planned) // a line without a state does not say that anything happened
-	switch {
-	case l.Effects != nil:
-		s.Effects = *l.Effects
-	case s.Struck():
-		s.Effects = unrecordedEffectsOf(s)
-	}
-	return s
-}
-
 func lastStates(lines []strikeLine) []Strike {
 	last := make(map[int]Strike)
 	for _, line := range lines {

@@ -35,12 +35,3 @@ func (c Parts) withApplicationDefaults(given, usual Plan) Plan {
 	usual.Concurrency = strconv.Itoa(int(math.Ceil(waiting/float64(p.Nodes)))+1) + "n"
 	return usual
 }
-
-// withoutApplicationDefaults keeps those defaults from applying to the stored plan of a run that had no tuning.
-func (p Plan) withoutApplicationDefaults(text []byte) Plan {
-	mayBeApplication := p.IsCompose() && (p.Speaks == "http" || len(p.Calls)+len(p.Client) > 0)
-	if isStored(text) && mayBeApplication && p.Runtime == harness.VirtualRuntime {
-		p.Tuning = cmp.Or(p.Tuning, "none")
-	}
-	return p
-}

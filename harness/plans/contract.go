@@ -1,7 +1,6 @@
 package plans
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -36,23 +35,10 @@ func (p Plan) leavingOut(info harness.RunInfo) Plan {
 	return p
 }
 
-// storedText returns the text of a stored plan. That of a program always has the key no_contract: see [predatesContract].
+// storedText returns the text of a stored plan. That of a program always has the key no_contract: see [skipContract].
 func (p Plan) storedText() []byte {
 	if p.IsProgram() && !p.NoContract {
 		return append(p.Text(), "no_contract: false\n"...)
 	}
 	return p.Text()
-}
-
-// storedHeads are the beginnings of the plans that earlier versions stored in run directories.
-var storedHeads = []string{"# The same calls and the same schedule as in ", "# Repeat the operations and fault schedule of ", "# The smallest plan found "}
-
-func isStored(text []byte) bool {
-	return slices.ContainsFunc(storedHeads, func(head string) bool { return bytes.HasPrefix(text, []byte(head)) })
-}
-
-// predatesContract reports whether a plan with this text was stored by a version without the contract check. Its run made no check, so
-// a replay must not make one either.
-func (p Plan) predatesContract(text []byte) bool {
-	return isStored(text) && p.IsProgram() && !p.Given["no_contract"]
 }

@@ -25,7 +25,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 	"github.com/capsize-dev/capsize/nemesis"
 )
@@ -78,8 +77,7 @@ func Parse(text []byte, name string) (p Plan, err error) {
 		return p, remedy.Verbatim(refusal.Tryf("%s", nightly))
 	}
 	err = f.eachPlanKey(root, func(key, value *yaml.Node) error { return f.setting(&p, key, value) })
-	p.NoContract = p.NoContract || p.predatesContract(text)
-	p = p.withoutApplicationDefaults(text)
+	migrateRecorded(&p, text)
 	p.Nodes = cmp.Or(p.Nodes, p.Speaking().Nodes) // so that a recorded plan is complete again; see withNodesInRole
 	return p.withSnapshot(), err
 }
@@ -205,11 +203,13 @@ func (f planFile) eachKey(root *yaml.Node, read func(key, value *yaml.Node) erro
 func (f planFile) eachPlanKey(root *yaml.Node, read func(key, value *yaml.Node) error) error {
 	written := map[string]string{}
 	return f.eachKey(root, func(key, value *yaml.Node) error {
+		spelling := key.Value
+		migrateKey(key, value)
 		name := canonicalName(key.Value)
 		if earlier, found := written[name]; found {
-			return f.errorf(key, "%q and %q are two names of the same key", earlier, key.Value).Try("remove one of them")
+			return f.errorf(key, "%q and %q are two names of the same key", earlier, spelling).Try("remove one of them")
 		}
-		written[name] = key.Value
+		written[name] = spelling
 		return read(key, value)
 	})
 }
@@ -261,7 +261,6 @@ func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) err
 	if !found {
 		return f.unknownKey(name, slices.Concat(namesOf(keys), others))
 	}
-	name.Value = key.Name
 
 	var err error
 	switch field := key.In(p).Addr().Interface().(type) {
@@ -307,7 +306,6 @@ func (f planFile) single(p *Plan, key plankey.Key, name, value *yaml.Node) error
 		p.Given = map[string]bool{}
 	}
 	p.Given[key.Name] = true
-	p.Runtime = runtimename.Stored(p.Runtime)
 
 	if _, err := record.ParseRegions(p.Regions); err != nil && key.Name == "regions" {
 		return f.errorf(value, "%v", err).Try("regions: " + exampleRegions)

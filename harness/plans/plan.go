@@ -79,29 +79,18 @@ var keysOfMany = []string{"targets", "workloads", "faults", "settings", "bugs"}
 var pluralKeys = map[string]string{"targets": "target", "workloads": "workload", "faults": "nemesis"}
 
 // canonicalName returns the same name for all the names of one key.
-func canonicalName(name string) string {
-	key, _ := keyNamed(name)
-	return cmp.Or(key.Name, pluralKeys[name], name)
-}
+func canonicalName(name string) string { return cmp.Or(pluralKeys[name], name) }
 
 // Declarations returns the declarations from which capsize's command line derives its flags. Their type is not part of the API.
 func Declarations() []plankey.Key { return slices.Clone(declarations) }
 
-// Keys returns the keys of a plan for one run, also by their old names, and those that only a plan for many runs has.
-func Keys() (one, many []string) {
-	one = namesOf(keys)
-	for _, key := range keys {
-		if key.OldName != "" {
-			one = append(one, key.OldName)
-		}
-	}
-	return one, slices.Clone(keysOfMany)
-}
+// Keys returns the keys of a plan for one run, and those that only a plan for many runs has.
+func Keys() (one, many []string) { return namesOf(keys), slices.Clone(keysOfMany) }
 
-// keyNamed returns the declaration of a key, which may be given by its old name.
+// keyNamed returns the declaration of a key.
 func keyNamed(name string) (key plankey.Key, found bool) {
 	for _, key := range keys {
-		if name != "" && (name == key.Name || name == key.OldName) {
+		if name != "" && name == key.Name {
 			return key, true
 		}
 	}

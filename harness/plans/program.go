@@ -17,8 +17,7 @@ import (
 // pinnedTo returns the plan with the programs that recorded the run in a folder: the exact versions of published servers and, in
 // virtual time, the hashes.
 func (p Plan) pinnedTo(folder store.Folder) Plan {
-	var info harness.RunInfo
-	_ = folder.ReadJSON(store.RunFile, &info) // without it, the plan claims no server
+	info, _ := harness.ReadInfo(folder.Dir) // without it, the plan claims no server
 	servers := info.Servers()
 
 	p = p.WithVersionsOf(servers)

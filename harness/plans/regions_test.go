@@ -14,7 +14,7 @@ func TestRegionsSetDefaults(t *testing.T) {
 	if p := completed(t, regions, ""); p.Nodes != 4 || p.OpTimeout != 1700*time.Millisecond {
 		t.Errorf("got %d nodes and a timeout of %s", p.Nodes, p.OpTimeout)
 	}
-	if p := completed(t, "nemesis: swarm\nruntime: virtual\nop_timeout: 2s", regions); p.Nodes != 4 || p.OpTimeout != 2*time.Second {
+	if p := completed(t, "nemesis: swarm\nruntime: simulation\nop_timeout: 2s", regions); p.Nodes != 4 || p.OpTimeout != 2*time.Second {
 		t.Errorf("a swarm has %d nodes and a timeout of %s", p.Nodes, p.OpTimeout)
 	}
 	if p := completed(t, "regions: none", regions); p.Nodes != 3 {

@@ -11,7 +11,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
 )
 
@@ -33,8 +32,7 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 		return nil
 	}
 
-	runtime = runtimename.Shown(runtime)
-	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, runtimename.Simulation}
+	all := []string{harness.LocalRuntime, harness.ContainerRuntime, harness.NativeRuntime, harness.VirtualRuntime}
 	switch {
 	case !slices.Contains(all, runtime):
 		return advice.Refuse("unknown runtime %q%s", runtime, prose.DidYouMean(runtime, all)).
@@ -47,11 +45,7 @@ func (c Parts) runsIn(target harness.Target, runtime string) error {
 
 // setRuntime advises choosing one of some runtimes.
 func (c Parts) setRuntime(runtimes []string) remedy.Text {
-	var names []string
-	for _, runtime := range runtimes {
-		names = append(names, runtimename.Shown(runtime))
-	}
-	return c.set("runtime", names...)
+	return c.set("runtime", runtimes...)
 }
 
 // supportsFaults returns an error if the target is known not to support a fault of the test in its runtime. The advice names the
@@ -79,7 +73,7 @@ func (c Parts) supportsFaults(test harness.Test) error {
 		if err == nil || s.Optional {
 			continue
 		}
-		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtimename.Shown(runtime), err)
+		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtime, err)
 		supporting := slices.DeleteFunc(slices.Clone(runtimes), func(other string) bool {
 			return nemesis.CheckPrototype(s.Fault, prototype(other)) != nil
 		})

@@ -118,10 +118,8 @@ type Finding struct {
 	Log    string  `json:"log,omitempty"` // of a crash: what the node wrote about it, with the stack
 	// Crash tells crashes and logged failures apart. It has the message, without names and numbers, and the place in the code.
 	Crash string `json:"crash,omitempty"`
-	// FormerCrash is the Crash of earlier releases, if that differs. Plans may accept the crash by it.
-	FormerCrash string `json:"former_crash,omitempty"`
-	// FormerName is the Name of earlier releases, if that differs.
-	FormerName string `json:"former_name,omitempty"`
+	// Ending says how the process of a crash ended, such as "exit code 1".
+	Ending string `json:"ending,omitempty"`
 	// StayedDown is true if a node did not run again after this crash.
 	StayedDown bool `json:"stayed_down,omitempty"`
 	// KnownBug is set by harness.Results.RecognizeBugs.

@@ -18,11 +18,6 @@ type Upgrade struct {
 	To   string `json:"to"`
 }
 
-// isEarlierGoTest recognizes a run of a Go test by its command, for the releases that did not record the test.
-func isEarlierGoTest(info RunInfo) bool {
-	return strings.Contains(info.Repro, "go test ") && strings.Contains(info.Repro, " -capsize.seed=")
-}
-
 // JournalReplay says whether a finding after a simulated power loss also occurs on a disk on which any fsync makes earlier directory
 // changes durable, as with the tuning parameter journal=ordered.
 type JournalReplay struct {
@@ -32,7 +27,7 @@ type JournalReplay struct {
 }
 
 // RunSchema is the version of the format of run.json. A field that changes its meaning needs a new version, and a
-// translation in harness/results_earlier.go.
+// migration in harness/migrations.go.
 const RunSchema = "capsize.run/1"
 
 // RunInfo is the content of run.json: the inputs of a run. It is written before the run starts and again when it ends.
@@ -165,6 +160,11 @@ type RunInfo struct {
 	Tests *OwnTests `json:"tests,omitempty"`
 	// WithoutAssertions has the [Executable].WithoutAssertions of all servers, as NODE:PATH.
 	WithoutAssertions []string `json:"without_assertions,omitempty"`
+
+	// WaivesRecovery is true if the target did not promise to recover. FromUnnamedGoTest is true if a Go test created the
+	// run, but GoTest does not name it. Only migrations set these.
+	WaivesRecovery    bool `json:"-"`
+	FromUnnamedGoTest bool `json:"-"`
 }
 
 // HasClients reports whether capsize's own clients made the operations, so that their outcomes and times show who was served.
@@ -176,7 +176,7 @@ func (info RunInfo) LastLoadTime() time.Duration { return max(info.LoadEnd, info
 // FromGoTest reports whether package harnesstest created the run. Its target and workload exist only in that test, so the command line
 // cannot shrink it or repeat it by itself.
 func (info RunInfo) FromGoTest() bool {
-	return info.GoTest != "" || isEarlierGoTest(info)
+	return info.GoTest != "" || info.FromUnnamedGoTest
 }
 
 // Checkout is the state of the git repository in which a user's own server was tested.

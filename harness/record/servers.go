@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/host/pin"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // Servers holds the executables that a harness.Builder has built, by the name of the role that runs each. The server of a target without
@@ -77,7 +76,7 @@ const (
 	LocalRuntime     = "local"
 	ContainerRuntime = "containers"
 	NativeRuntime    = "native"
-	VirtualRuntime   = runtimename.StoredSimulation
+	VirtualRuntime   = "simulation"
 )
 
 // The keys of [RunInfo].Versions that describe an [Executable].

@@ -110,7 +110,7 @@ func readRun(file *comparefile.File, run *comparefile.Run) (in figure.Input, err
 }
 
 func gatherStored(folder store.Folder) (figure.Input, error) {
-	results, err := harness.ReadResults(folder)
+	results, err := harness.ReadResults(folder.Dir)
 	if err != nil {
 		return figure.Input{}, err
 	}

@@ -324,7 +324,7 @@ func (m *comparison) pointToKeptRuns(file *comparefile.File) {
 	slices.Sort(names) // by time
 	for _, name := range names {
 		folder := store.Folder{Dir: filepath.Join(file.Dir(), name)}
-		if results, err := harness.ReadResults(folder); err == nil {
+		if results, err := harness.ReadResults(folder.Dir); err == nil {
 			m.runner.Display.Warn(folder.Point(results.Verdict == harness.Invalid))
 		}
 	}

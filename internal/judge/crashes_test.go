@@ -33,7 +33,7 @@ func TestACrashSaysWhetherItsNodeStayedDown(t *testing.T) {
 		{At: 2, Kind: record.NodeCrashed, Node: "n2", Log: "FATAL no log\nINFO closing"},
 		{At: 3, Kind: record.NodeStarted, Node: "n1"},
 	}}).Findings
-	if len(found) != 2 || found[0].StayedDown || !found[1].StayedDown || found[0].FormerCrash != "" || found[1].FormerCrash != "INFO closing" {
+	if len(found) != 2 || found[0].StayedDown || !found[1].StayedDown {
 		t.Errorf("the findings are %+v", found)
 	}
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/series/runner"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/program"
@@ -155,7 +154,7 @@ func newTest(r *runner.Runner, plan plans.Repeated) (Test, error) {
 
 	p := series.Plan
 	c := Test{given: plan.Plan, series: series, added: plan.Added}
-	c.Name = series.Command.Without("seed").Renaming("fault-duration", "duration").Arguments() // as in the stored nightly runs
+	c.Name = series.Command.Without("seed").Arguments()
 	c.Target = p.Target
 	c.Virtual = p.Runtime == harness.VirtualRuntime
 	c.Seed = *p.Seed
@@ -226,5 +225,5 @@ func summaryOf(c Test) string {
 	if p.Tuning != "" {
 		parts = append(parts, p.Tuning)
 	}
-	return strings.Join(append(parts, runtimename.Shown(p.Runtime)), "; ")
+	return strings.Join(append(parts, p.Runtime), "; ")
 }

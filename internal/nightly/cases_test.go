@@ -39,9 +39,9 @@ func TestNightlyTakesNamesOfTargets(t *testing.T) {
 	}
 
 	for args, want := range map[string]string{
-		"raft":                         "raft --nemesis swarm --runtime virtual | raft --rate 200 --time-limit 10s --runtime virtual",
+		"raft":                         "raft --nemesis swarm --runtime simulation | raft --rate 200 --time-limit 10s --runtime simulation",
 		"lww":                          "raft --nemesis kill",
-		"raft/lease lww":               "raft --nemesis kill | raft/lease --runtime virtual",
+		"raft/lease lww":               "raft --nemesis kill | raft/lease --runtime simulation",
 		"postgres,work_mem=8MB":        "postgres,work_mem=8MB --nemesis swarm | postgres,work_mem=8MB",
 		"ectd@3.5.2":                   `unknown target "ectd" (did you mean "etcd"?)`,
 		"missing.yaml":                 "cannot read the plan missing.yaml",

@@ -103,8 +103,8 @@ func rerunCommand(e pool.Result) string {
 
 // versionOf returns the version of the system under test: that of its server, or else the commit of this program.
 func versionOf(dir string) string {
-	var info harness.RunInfo
-	if dir == "" || (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info) != nil {
+	info, err := harness.ReadInfo(dir)
+	if dir == "" || err != nil {
 		return ""
 	}
 	if server := info.Versions["server"]; server != "" {

@@ -76,8 +76,7 @@ func readParts(dirs []string) ([]part, nights.State, error) {
 	finished := map[string]bool{} // by shard
 	for _, dir := range dirs {
 		p := part{dir: dir}
-		var last nights.Night
-		err := (store.Folder{Dir: dir}).ReadJSON(nightdir.NightFile, &last)
+		last, err := nightdir.ReadNight(dir)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil, all, advice.Refuse("%s does not contain %s: either capsize nightly did not write this directory, "+
 				"or the shard crashed at startup", dir, nightdir.NightFile)

@@ -129,8 +129,7 @@ func (n *night) begin(now time.Time) (err error) {
 		return err
 	}
 	n.resumed = now
-	var last nights.Night
-	err = (store.Folder{Dir: n.Out}).ReadJSON(nightdir.NightFile, &last)
+	last, err := nightdir.ReadNight(n.Out)
 	switch {
 	case err != nil && !errors.Is(err, os.ErrNotExist):
 		return err

@@ -188,8 +188,8 @@ func TestKnownBugsCanBeFound(t *testing.T) {
 	r := runnertest.New(t)
 	path := filepath.Join(t.TempDir(), "plan.yaml")
 	for text, added := range map[string]string{
-		"targets: [raft, raft/lost-update]\nfaults: [kill]":                                        "raft/lost-update --runtime virtual",
-		"targets: [raft/lost-update]\nfaults: [kill]\ntime_limit: 3s\nruntime: virtual":            "raft/lost-update --runtime virtual",
+		"targets: [raft, raft/lost-update]\nfaults: [kill]":                                        "raft/lost-update --runtime simulation",
+		"targets: [raft/lost-update]\nfaults: [kill]\ntime_limit: 3s\nruntime: simulation":         "raft/lost-update --runtime simulation",
 		"targets: [raft/lost-update, raft]":                                                        "",
 		"targets: [raft]\nfaults: [kill]":                                                          "",
 		"targets: [raft/lost-update]\nfaults: [kill]\nexpect: violation\nworkloads: [list-append]": "",
@@ -218,13 +218,13 @@ func TestNightsSearch(t *testing.T) {
 	r := runnertest.New(t)
 	path := filepath.Join(t.TempDir(), "plan.yaml")
 	for text, want := range map[string]string{
-		"targets: [raft, etcd]": "raft --nemesis swarm --runtime virtual, raft --rate 200 --time-limit 10s --runtime virtual, etcd",
-		"targets: [raft]\nnodes: 3\nworkloads: [set]\nrate: 50": "raft --workload set --nemesis swarm --nodes 3 --rate 50 --runtime virtual, " +
-			"raft --workload set --nodes 3 --rate 50 --time-limit 10s --runtime virtual",
-		"targets: [raft/lease]":                   "raft/lease --runtime virtual",
-		"targets: [raft]\nexpect: violation":      "raft --runtime virtual",
+		"targets: [raft, etcd]": "raft --nemesis swarm --runtime simulation, raft --rate 200 --time-limit 10s --runtime simulation, etcd",
+		"targets: [raft]\nnodes: 3\nworkloads: [set]\nrate: 50": "raft --workload set --nemesis swarm --nodes 3 --rate 50 --runtime simulation, " +
+			"raft --workload set --nodes 3 --rate 50 --time-limit 10s --runtime simulation",
+		"targets: [raft/lease]":                   "raft/lease --runtime simulation",
+		"targets: [raft]\nexpect: violation":      "raft --runtime simulation",
 		"targets: [raft]\nruntime: local":         "raft",
-		"targets: [raft]\nruntime: virtual":       "raft --runtime virtual",
+		"targets: [raft]\nruntime: simulation":    "raft --runtime simulation",
 		"targets: [raft]\nfaults: [kill]":         "raft --nemesis kill",
 		"targets: [raft]\nfaults: [swarm]":        "raft --nemesis swarm",
 		"targets: [raft]\ninterval: 2s":           "raft --interval 2s",

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"strings"
 
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 )
@@ -33,9 +34,13 @@ func parseShard(text string, env func(string) string) (index, count int, err err
 	return index, count, nil
 }
 
+// hashedSpelling gives the name of a test the spelling that every release has hashed. A shard may keep its own history,
+// so a test that moved to another shard would lose its known failures.
+var hashedSpelling = strings.NewReplacer(" --fault-duration ", " --duration ", " --runtime simulation", " --runtime virtual")
+
 // ShardOf returns which part a test case belongs to, from 1 on.
 func ShardOf(name string, count int) int {
 	hash := fnv.New32a()
-	_, _ = hash.Write([]byte(name))
+	_, _ = hash.Write([]byte(hashedSpelling.Replace(name)))
 	return int(hash.Sum32()%uint32(count)) + 1
 }

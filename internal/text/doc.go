@@ -5,5 +5,5 @@
 //     listening describes a server's ports.
 //   - Declarations: reference has the form of the generated manual, and exitcode the exit codes.
 //
-// slice has the helpers that the standard library lacks. runtimename translates the name of the simulation.
+// slice has the helpers that the standard library lacks.
 package text

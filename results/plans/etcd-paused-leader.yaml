@@ -2,7 +2,7 @@
 #
 #     capsize run results/plans/etcd-paused-leader.yaml --runs 300 --seed 1 --fail-fast
 target: etcd@3.5.17
-runtime: virtual
+runtime: simulation
 workload: register
 nodes: 3
 concurrency: 8n

@@ -4,7 +4,7 @@
 #     capsize run results/plans/etcd-snapshot.yaml --runs 10
 expect: violation
 target: etcd@3.7.5
-runtime: virtual
+runtime: simulation
 workload: register-once
 without: [cas] # so that the first anomaly is a read that misses a write
 nodes: 3

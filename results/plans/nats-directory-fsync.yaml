@@ -1,6 +1,6 @@
 # A node that has just become the leader loses power while another node lags. See docs/evidence/nats-directory-fsync.md.
 target: nats-stream/sync-always@2.14.5
-runtime: virtual
+runtime: simulation
 workload: log
 rate: 30
 op_timeout: 1s

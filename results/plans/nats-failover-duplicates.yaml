@@ -4,7 +4,7 @@
 #     capsize run results/plans/nats-failover-duplicates.yaml --runs 10 --seed 1
 expect: violation
 target: nats-kv@2.15.4
-runtime: virtual
+runtime: simulation
 workload: register
 nodes: 3
 rate: 14

@@ -4,7 +4,7 @@
 #     capsize run results/plans/nats-failover.yaml --runs 10 --seed 1
 expect: violation
 target: nats-kv@2.15.4
-runtime: virtual
+runtime: simulation
 workload: append
 nodes: 3
 rate: 30

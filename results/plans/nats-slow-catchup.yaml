@@ -1,7 +1,7 @@
 # A deposed NATS leader needs more than a second to discard each entry that it could not commit. That replica is
 # slow, but not stuck, so the run is no violation. See docs/evidence/nats-slow-catchup.md.
 target: nats-kv@2.15.4
-runtime: virtual
+runtime: simulation
 workload: register
 nodes: 3
 rate: 100

@@ -1,6 +1,6 @@
 # A consumer's replicas diverge after one node has lost its disk while another was cut off; see docs/evidence/nats-wipe.md.
 target: nats-stream@2.15.4
-runtime: virtual
+runtime: simulation
 workload: unordered-queue
 nodes: 3
 rate: 15

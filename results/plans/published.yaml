@@ -12,7 +12,7 @@ bugs:
     fixed: etcd@3.6.14
     anomalies: [stale read, reordered, lost write]
     runs: 30
-    runtime: virtual
+    runtime: simulation
     workload: set
     nodes: 3
     rate: 30
@@ -28,7 +28,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [crash]
-    runtime: virtual
+    runtime: simulation
     workload: long-fork
     nodes: 1
     rate: 50
@@ -43,7 +43,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [lost write]
-    runtime: virtual
+    runtime: simulation
     workload: set
     nodes: 1
     rate: 50
@@ -64,7 +64,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [duplicate]
-    runtime: virtual
+    runtime: simulation
     workload: log
     nodes: 1
     rate: 100
@@ -81,7 +81,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.5.17
     anomalies: [premature progress]
-    runtime: virtual
+    runtime: simulation
     workload: watch
     nodes: 1
     rate: 200
@@ -95,7 +95,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [subscription went back]
-    runtime: virtual
+    runtime: simulation
     workload: log
     nodes: 3
     rate: 100
@@ -112,7 +112,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [offset conflict, offset went back]
-    runtime: virtual
+    runtime: simulation
     workload: watch
     nodes: 1
     concurrency: 4
@@ -129,7 +129,7 @@ bugs:
     symptom: a node panics if it receives a second snapshot before it has installed the first
     target: etcd@3.6.14
     anomalies: [crash]
-    runtime: virtual
+    runtime: simulation
     workload: set
     nodes: 3
     rate: 60
@@ -148,7 +148,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [skipped record, lost write]
-    runtime: virtual
+    runtime: simulation
     workload: watch
     nodes: 1
     rate: 100
@@ -163,7 +163,7 @@ bugs:
     target: etcd@3.6.14
     fixed: etcd@3.7.5
     anomalies: [aborted read]
-    runtime: virtual
+    runtime: simulation
     workload: list-append
     nodes: 3
     concurrency: 8n
@@ -179,7 +179,7 @@ bugs:
     target: etcd@3.5.2
     fixed: etcd@3.6.14
     anomalies: [crash]
-    runtime: virtual
+    runtime: simulation
     workload: set
     nodes: 1
     rate: 5
@@ -199,7 +199,7 @@ bugs:
     fixed: etcd@3.6.14
     anomalies: [skipped record, lost write]
     runs: 30
-    runtime: virtual
+    runtime: simulation
     workload: watch
     nodes: 1
     rate: 100
@@ -216,7 +216,7 @@ bugs:
     target: etcd@3.5.17
     fixed: etcd@3.6.14
     anomalies: [record before the start]
-    runtime: virtual
+    runtime: simulation
     workload: log
     nodes: 3
     rate: 200
@@ -233,7 +233,7 @@ bugs:
     target: etcd@3.5.17
     fixed: etcd@3.6.14
     anomalies: [crash]
-    runtime: virtual
+    runtime: simulation
     workload: set
     nodes: 3
     rate: 50
@@ -253,7 +253,7 @@ bugs:
     fixed: etcd@3.6.14
     anomalies: [stale read]
     runs: 30
-    runtime: virtual
+    runtime: simulation
     workload: register
     nodes: 3
     concurrency: 8n
@@ -283,7 +283,7 @@ bugs:
     symptom: after one flipped bit in a block file, a replica serves a stream with holes
     target: nats-stream/sync-always@2.14.5
     anomalies: [skipped record, lost write]
-    runtime: virtual
+    runtime: simulation
     workload: log
     rate: 50
     time_limit: 8s
@@ -296,7 +296,7 @@ bugs:
     target: nats-kv@2.14.5
     fixed: nats-kv/sync-always@2.14.5
     anomalies: [lost write]
-    runtime: virtual
+    runtime: simulation
     workload: register-once
     require: durable
     rate: 30
@@ -310,7 +310,7 @@ bugs:
     target: nats-stream@2.14.5
     fixed: nats-stream/sync-always@2.14.5
     anomalies: [offset conflict]
-    runtime: virtual
+    runtime: simulation
     workload: log
     require: ordered-log
     tuning: journal=ordered
@@ -329,7 +329,7 @@ bugs:
     target: nats-kv@2.10.22
     fixed: nats-kv@2.14.5
     anomalies: [no recovery]
-    runtime: virtual
+    runtime: simulation
     workload: register-once
     rate: 20
     time_limit: 20s
@@ -357,7 +357,7 @@ bugs:
     fixed: nats-kv/sync-always@2.14.5
     anomalies: [no recovery]
     runs: 30
-    runtime: virtual
+    runtime: simulation
     workload: register-once
     rate: 10
     op_timeout: 1s

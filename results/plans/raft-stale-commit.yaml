@@ -4,7 +4,7 @@
 #     capsize run results/plans/raft-stale-commit.yaml --seed 1
 expect: violation
 target: raft/as-published
-runtime: virtual
+runtime: simulation
 workload: append
 nodes: 3
 concurrency: 5n

@@ -13,7 +13,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/runtimes/images"
 	"github.com/capsize-dev/capsize/internal/simulation/lockstep"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -29,7 +28,7 @@ func (t Target) BuildImage(ctx context.Context, image, runtime string, progress 
 		return nil, err
 	}
 	if strings.ContainsAny(env.Image, "=,") {
-		return nil, advice.Refuse("in the %s runtime, all processes of a node run in one image", runtimename.Shown(runtime)).
+		return nil, advice.Refuse("in the %s runtime, all processes of a node run in one image", runtime).
 			Tryf("name one image, or use %s", remedy.Set("runtime", harness.ContainerRuntime))
 	}
 	if runtime == harness.VirtualRuntime {

@@ -7,7 +7,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // runtimes returns the runtimes in which the role can run.
@@ -68,7 +67,7 @@ func checkRuntimeOf(roles []role, runtime string) error {
 
 	known := []string{harness.NativeRuntime, harness.ContainerRuntime, harness.VirtualRuntime} // package plans refuses the others
 	if r := firstUnable(roles, runtime); r != nil && slices.Contains(known, runtime) {
-		return r.cannotRunIn(runtime).Tryf("use %s", remedy.Set("runtime", runtimename.Shown(common[0])))
+		return r.cannotRunIn(runtime).Tryf("use %s", remedy.Set("runtime", common[0]))
 	}
 	return nil
 }
@@ -81,5 +80,5 @@ func (r role) cannotRunIn(runtime string) advice.Error {
 	case r.program == nil:
 		why = r.plan.Target + " runs only in containers"
 	}
-	return advice.Refuse("the role %s cannot run in the %s runtime: %s", r.Name, runtimename.Shown(runtime), why)
+	return advice.Refuse("the role %s cannot run in the %s runtime: %s", r.Name, runtime, why)
 }

@@ -73,7 +73,7 @@ func TestRolesInSimulation(t *testing.T) {
 roles:
   backup: {run: go run ./examples/kv, port: 8080}
   app: {run: "go run ./examples/kv {backup:{name}:8080},{others:{name}:8080}", nodes: 2, speaks: http}
-runtime: virtual
+runtime: simulation
 schedule: [{at: 1s, for: 1s, fault: "partition:app1"}]
 time_limit: 3s
 seed: 1`)

@@ -150,7 +150,7 @@ func TestShrinkingKeepsTheNodesThatAnotherRoleNames(t *testing.T) {
 func TestASwarmKeepsTheSizesOfRoles(t *testing.T) {
 	for seed := range 20 {
 		test, _ := mustResolveRoles(t, "roles: {db: {target: etcd}, app: {run: go run ./app, nodes: 2, speaks: http}}\n"+
-			"runtime: virtual\nnemesis: swarm\nseed: "+strconv.Itoa(seed))
+			"runtime: simulation\nnemesis: swarm\nseed: "+strconv.Itoa(seed))
 		if got := harness.AboutOf(test.Target).Roles.String(); got != "3 db, 2 app" {
 			t.Fatalf("seed %d has %s", seed, got)
 		}

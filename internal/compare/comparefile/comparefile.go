@@ -21,6 +21,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/report/comparereport"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // Schema is the name of the format.
@@ -154,7 +155,27 @@ func Read(path string) (*File, error) {
 			}
 		}
 	}
+	for _, migrate := range migrations {
+		migrate(f)
+	}
 	return f, nil
+}
+
+// migrations bring the comparison of an earlier release to today's form, in this order. Add a new one at the end.
+var migrations = []func(*File){
+	respellCommands,
+}
+
+func respellCommands(f *File) {
+	f.Command = cmdline.Migrate(f.Command)
+	for i, addition := range f.Additions {
+		f.Additions[i] = cmdline.Migrate(addition)
+	}
+	for _, row := range f.Rows {
+		if row.Search != nil {
+			row.Search.Command = cmdline.Migrate(row.Search.Command)
+		}
+	}
 }
 
 // Row returns the row of a target, or nil.

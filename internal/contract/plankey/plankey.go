@@ -14,9 +14,8 @@ import (
 
 // Key is the declaration of a key.
 type Key struct {
-	Name    string // as in a plan file, and in the yaml tag of its field
-	OldName string // a deprecated name that still works
-	Traits  Traits
+	Name   string // as in a plan file, and in the yaml tag of its field
+	Traits Traits
 	// Separator stands between the name and the value of each item, if the key is a list of pairs. A file may have a mapping instead,
 	// and a pair overrides the pair of the same name in another plan.
 	Separator string

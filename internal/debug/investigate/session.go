@@ -42,7 +42,7 @@ type session struct {
 func open(subject Subject, request Request) (*session, error) {
 	s := &session{Subject: subject, request: request, folder: store.Folder{Dir: request.Dir}}
 	var err error
-	if s.stored, err = harness.Open(s.folder); err != nil {
+	if s.stored, err = harness.Open(s.folder.Dir); err != nil {
 		return nil, advice.Refuse("%v", err)
 	}
 	if err := checkFaults(s.stored); err != nil {

@@ -19,8 +19,8 @@ import (
 // Pin makes this process use the images and the Go toolchain that the run in a directory has recorded, until unpin is called. It does
 // nothing for "".
 func (rp *Repeater) Pin(ctx context.Context, dir string, p plans.Plan) (unpin func()) {
-	var info harness.RunInfo
-	if dir == "" || (store.Folder{Dir: dir}).ReadJSON(store.RunFile, &info) != nil {
+	info, err := harness.ReadInfo(dir)
+	if dir == "" || err != nil {
 		return func() {}
 	}
 

@@ -71,8 +71,11 @@ func printNewLogs(w io.Writer, difference *investigate.Difference, dir string) {
 
 func (rp *Repeater) isFromGoTest(ref, out string) bool {
 	folder, err := rp.Records.FolderOf(out, ref)
-	var info harness.RunInfo
-	return err == nil && folder.ReadJSON(store.RunFile, &info) == nil && info.GoTest != ""
+	if err != nil {
+		return false
+	}
+	info, err := harness.ReadInfo(folder.Dir)
+	return err == nil && info.GoTest != ""
 }
 
 // reproGoTest has a Go test repeat one of its runs with other settings.

@@ -43,7 +43,7 @@ func (rp *Repeater) SimulatedRun(ref, out, command string) (run SimulatedRun, er
 	if run.Folder, err = rp.Records.FolderOf(out, ref); err != nil {
 		return run, err
 	}
-	if err := run.Folder.ReadJSON(store.RunFile, &run.info); err != nil {
+	if run.info, err = harness.ReadInfo(run.Folder.Dir); err != nil {
 		return run, advice.Refuse("%v", err)
 	}
 
@@ -109,8 +109,10 @@ func (rp *Repeater) canSimulate(p plans.Plan) bool {
 // NeedsSearch reports whether ref names a run that was not simulated, but whose plan can be.
 func (rp *Repeater) NeedsSearch(ref, out string) bool {
 	folder, err := rp.Records.FolderOf(out, runOfPlan(ref))
-	var info harness.RunInfo
-	if err != nil || folder.ReadJSON(store.RunFile, &info) != nil || info.Runtime == harness.VirtualRuntime {
+	if err != nil {
+		return false
+	}
+	if info, err := harness.ReadInfo(folder.Dir); err != nil || info.Runtime == harness.VirtualRuntime {
 		return false
 	}
 	p, err := plans.Read(folder.Path(store.ReproFile))

@@ -71,8 +71,8 @@ func (rp *Repeater) KnownViolation(ctx context.Context, ref, out string) (KnownV
 	if s.Results, err = rp.Records.ResultsOf(ctx, folder); err != nil {
 		return s, console.Suggest(advice.Refuse("%v", err), records.CheckAndSave(ref, folder))
 	}
-	var info harness.RunInfo
-	if err := folder.ReadJSON(store.RunFile, &info); err != nil {
+	info, err := harness.ReadInfo(folder.Dir)
+	if err != nil {
 		return s, advice.Refuse("%v", err)
 	}
 	if len(s.Results.Findings) == 0 {

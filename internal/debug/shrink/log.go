@@ -143,8 +143,7 @@ func (l *attemptLog) moveBestRun(p plans.Plan, dir string) error {
 		return errors.Join(os.RemoveAll(dir), os.Rename(l.runDir(best), dir))
 	}
 
-	var info harness.RunInfo
-	err := store.Folder{Dir: dir}.ReadJSON(store.RunFile, &info)
+	info, err := harness.ReadInfo(dir)
 	if err == nil && slices.ContainsFunc(l.attempts[key], func(a attempt) bool { return a.Run == info.ID }) {
 		return nil
 	}

@@ -347,7 +347,7 @@ func TestResumesFromARunThatFinishedAfterAnInterrupt(t *testing.T) {
 
 	config.Deadline = time.Time{} // allows no further runs
 	result := mustRun(t, config)
-	res, err := harness.ReadResults(store.Folder{Dir: result.RunDir})
+	res, err := harness.ReadResults(result.RunDir)
 	if err != nil || res.Run != hits[1] {
 		t.Errorf("the result is %s, want the last of %q: %v", res.Run, hits, err)
 	}

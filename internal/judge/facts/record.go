@@ -13,8 +13,6 @@ type Record struct {
 	Info    record.RunInfo
 	History history.History
 	Events  []record.Event
-	// Claimed is true for a run of the first release, whose targets did not promise to recover.
-	Claimed bool
 	// InProgress is true for the beginning of a run that is being checked while it continues. Only judge.JudgePrefix sets it.
 	InProgress bool
 }

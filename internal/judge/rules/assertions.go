@@ -12,9 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/checking"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/judge/cause"
-	"github.com/capsize-dev/capsize/internal/judge/crash"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
-	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -53,10 +51,6 @@ func assertionFinding(failures []record.Event, rec facts.Record) record.Finding 
 		Name: testcommand.AssertionFindingName(first.Text), Count: len(failures), At: first.At, Log: first.Log,
 		Summary:    fmt.Sprintf(`the assertion "%s" failed on %s`, first.Text, prose.Listed(nodes, 3)),
 		Impossible: -1, Ops: []record.OpResult{}, Faults: []int{},
-	}
-	if nodelog.KindOf(first.Log) == nodelog.Assertion { // the stack of a simulated Go server
-		f.FormerName = failureInLog
-		f.FormerCrash = crash.Describe(first.Log, "")
 	}
 
 	if isBeforeLoad(first, rec) {

@@ -13,7 +13,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // This file is about the checks of a plan, which package harness calls invariants.
@@ -54,7 +53,7 @@ func adviseLongerWait(p *Pass) string {
 		return p.Advise("set %s to its interval", remedy.Set("failover"))
 	}
 	return p.Advise("set %s to its interval, or use %s, which waits %s",
-		remedy.Set("failover"), remedy.Set("runtime", runtimename.Simulation), prose.HowLong(invariant.SimulatedRepairTime))
+		remedy.Set("failover"), remedy.Set("runtime", record.VirtualRuntime), prose.HowLong(invariant.SimulatedRepairTime))
 }
 
 func lateRecoveryOf(r record.InvariantResult, strikes []history.Strike) string {

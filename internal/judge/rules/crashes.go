@@ -55,10 +55,7 @@ var crashes = &Rule{
 		for _, k := range kinds {
 			f := crashFinding(k.exit, events[k], p.Record)
 			f.Crash = cmp.Or(k.identity, k.exit)
-			first := events[k][0]
-			if former := crash.DescribeAsBefore(first.Log, first.Text); former != k.identity {
-				f.FormerCrash = former
-			}
+			f.Ending = events[k][0].Text
 			f.StayedDown = slices.ContainsFunc(events[k], func(e record.Event) bool { return staysDown(e, p.Events) })
 			p.Find(f)
 		}

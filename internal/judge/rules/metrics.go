@@ -3,11 +3,11 @@ package rules
 import (
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/judge/cause"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // This file is about the availability, the recovery time and the latency that a user requires, and about what distorts them.
@@ -86,7 +86,7 @@ var clockArtifacts = &Rule{
 	Stage: Remark,
 	Doc: "Outside simulation, the clock fault skews a program's clock but not the kernel's. If a thread sleeps until a wall-clock time, " +
 		"timeouts and latencies are inconclusive.",
-	Remedy: remedy.Textf("to test clock skew for such a server, use %s", remedy.Set("runtime", runtimename.Simulation)),
+	Remedy: remedy.Textf("to test clock skew for such a server, use %s", remedy.Set("runtime", record.VirtualRuntime)),
 	Apply: func(p *Pass) {
 		if waits := facts.WaitsByClock(p.Events); waits != "" {
 			p.Note("%s", waits)

@@ -36,7 +36,7 @@ var outageInHistory = &Rule{
 	Condition: available,
 	Apply: func(p *Pass) {
 		hasFinalReads := slices.ContainsFunc(p.History.Pairs, func(op history.Pair) bool { return op.Final })
-		if hasFinalReads && !p.Claimed || slices.Contains(p.Require.Guarantees, consistency.Recovers) {
+		if hasFinalReads && !p.Info.WaivesRecovery || slices.Contains(p.Require.Guarantees, consistency.Recovers) {
 			if end := endOfHistory(p); end.isOutage {
 				p.FindLapse(end.finding, end.lapse)
 			}

@@ -26,7 +26,7 @@ func TestAFailureNamesItsCommits(t *testing.T) {
 		"never good":              {[]Run{at("3", "kv", "c", invalid)}, "", "c"},
 		"not recorded before":     {[]Run{at("2", "kv", "", valid), at("3", "kv", "c", invalid)}, "", "c"},
 	} {
-		n := Judge(State{Name: "3"}, Shorten(c.history, "3"))
+		n := judge(State{Name: "3"}, Shorten(c.history, "3"))
 		f := append(n.New, n.Known...)[0]
 		if f.GoodCommit.Commit != c.good || f.BadCommit.Commit != c.bad {
 			t.Errorf("%s: between %q and %q, want %q and %q", name, f.GoodCommit.Commit, f.BadCommit.Commit, c.good, c.bad)

@@ -10,7 +10,7 @@ import (
 // changes the runs, but not the observations that they share with their copies.
 func maskNames(history []Run) {
 	for _, runs := range runsByTarget(history) {
-		runs, _ = partition(runs, func(r *Run) bool { return r.Failed() && r.Observed != nil })
+		runs, _ = partition(runs, func(r *Run) bool { return r.Failed() && r.Format != withoutIdentities })
 		renameCrashes(runs, successors(independentCrashes(runs)))
 		renameCrashes(runs, crash.Patterns(independentCrashes(runs)))
 	}
@@ -44,7 +44,7 @@ func renameCrashes(runs []*Run, replacements map[string]string) {
 	}
 
 	for _, r := range runs {
-		all := slices.Clone(*r.Observed)
+		all := slices.Clone(r.Observations())
 		for i, o := range all {
 			all[i].Identity = renamed(o.Identity)
 			all[i].SymptomOf = renamed(o.SymptomOf)

@@ -62,9 +62,6 @@ func selectedOf(res harness.Results) Names {
 
 // faultSet returns the faults that took effect in the run.
 func (r *Run) faultSet() faultset.Set {
-	if r.Injected == "" && r.release() == withoutIdentities { // it recorded them only for a swarm
-		return faultset.Of(faultname.KindsIn(r.Faults)...)
-	}
 	return faultset.Of(slices.Concat(r.Injected.List(), r.Selected.List())...)
 }
 

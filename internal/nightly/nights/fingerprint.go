@@ -13,8 +13,6 @@ type Fingerprint struct {
 	Guarantee harness.Guarantee `json:"guarantee"` // what the failure breaks
 	Anomaly   string            `json:"anomaly"`   // its kind, such as stale read
 	Faults    string            `json:"faults"`    // the plan of the nemesis, not the fault that was on at that moment
-	// Warning is set only in the nightly.json of earlier releases, which told failures apart by the warning of their [Group].
-	Warning string `json:"warning,omitempty"`
 }
 
 // FingerprintOf returns the fingerprint of a run's worst finding, or the zero value if it has none. The faults are those
@@ -35,9 +33,5 @@ func BySeverity(res harness.Results) harness.Results {
 
 // String returns the fingerprint in one line.
 func (f Fingerprint) String() string {
-	parts := []string{f.Target, string(f.Guarantee), f.Anomaly, f.Faults}
-	if f.Warning != "" {
-		parts = append(parts, f.Warning)
-	}
-	return strings.Join(parts, " · ")
+	return strings.Join([]string{f.Target, string(f.Guarantee), f.Anomaly, f.Faults}, " · ")
 }

@@ -97,7 +97,7 @@ func (e *episode) passedSeeds(night []*Run) int {
 		}
 		last := latest[failed.Cell]
 		hasPassed := slices.ContainsFunc(repeats, func(r *Run) bool {
-			return r.Cell == failed.Cell && r.Seed == failed.Seed && r.release() == last.release() && haveOtherServers(r, last)
+			return r.Cell == failed.Cell && r.Seed == failed.Seed && r.Format == last.Format && haveOtherServers(r, last)
 		})
 		if !hasPassed {
 			return 0

@@ -15,7 +15,7 @@ import (
 // logs say nothing, have the same likely fault. A run is in one group for each of its outcomes, and one bug may have several groups.
 type Group struct {
 	Target    string   `json:"target"`
-	Anomalies []string `json:"anomalies"` // the [Identity] of the outcome; earlier releases had the worst anomaly of each run
+	Anomalies []string `json:"anomalies"` // the [Identity] of the outcome
 	// Faults has the fault that the group is defined by, and the kinds that took effect in each of its runs but not in most other runs.
 	Faults []string      `json:"faults,omitempty"`
 	Runs   int           `json:"runs"`
@@ -166,18 +166,4 @@ func (r *Run) addsExample(o Observation, failed, passed []*Run) bool {
 		return len(kept) < keptUnexplained
 	}
 	return len(kept) < keptOfGroup
-}
-
-// AddsTo reports whether one of the anomalies of a failed run occurs in none of some other runs that has only faults which this run has too.
-//
-// Deprecated: use [Run.IsWorthKeeping].
-func (r Run) AddsTo(others []Run) bool {
-	injected := r.Injected.List()
-	isForeign := func(fault string) bool { return !slices.Contains(injected, fault) }
-
-	return r.Injected != "" && slices.ContainsFunc(r.Anomalies.List(), func(anomaly string) bool {
-		return !slices.ContainsFunc(others, func(other Run) bool {
-			return other.Target == r.Target && slices.Contains(other.Anomalies.List(), anomaly) && !slices.ContainsFunc(other.Injected.List(), isForeign)
-		})
-	})
 }

@@ -31,7 +31,7 @@ func swarmRun(seed uint64, injected []string, anomalies ...string) Run {
 func wantGroups(t *testing.T, history []Run, want ...string) {
 	t.Helper()
 	var got []string
-	for _, g := range Judge(State{Name: "1"}, history).Groups {
+	for _, g := range judge(State{Name: "1"}, history).Groups {
 		text := fmt.Sprintf("%s | %s | %d | %v", strings.Join(g.Anomalies, "+"), strings.Join(g.Faults, "+"), g.Runs, g.After)
 		if g.Warning != "" {
 			text += fmt.Sprintf(" | %s %t %d", g.Warning, g.ByWarning, g.Passed)
@@ -125,7 +125,7 @@ func TestARunThatFitsNoGroupKeepsItsDirectory(t *testing.T) {
 	for warning, want := range map[string]bool{"orphaned stream": false, "sequence mismatch": true} {
 		r := swarmRun(101, []string{"stall"}, "lost write")
 		r.SetWarnings([]string{warning})
-		if r.IsWorthKeeping(history) != want {
+		if migrated([]Run{r})[0].IsWorthKeeping(migrated(history)) != want {
 			t.Errorf("with %q, want the directory to be kept: %t", warning, want)
 		}
 	}
@@ -194,23 +194,6 @@ func TestWhatARunOfASwarmRecords(t *testing.T) {
 	}
 	if got, want := InjectedOf(res), NamesOf("interrupt:compact", "kill", "slow"); got != want {
 		t.Errorf("got the faults %q, want %q", got, want)
-	}
-}
-
-func TestARunAddsToOthersIfItMayHaveAnotherCause(t *testing.T) {
-	kept := []Run{swarmRun(1, []string{"kill", "stall"}, "lost write")}
-	for _, c := range []struct {
-		run  Run
-		adds bool
-	}{
-		{swarmRun(2, []string{"clock", "kill", "stall"}, "lost write"), false},
-		{swarmRun(2, []string{"kill"}, "lost write"), true},
-		{swarmRun(2, []string{"kill", "stall"}, "lost write", "duplicate"), true},
-		{swarmRun(2, nil, "lost write"), false},
-	} {
-		if c.run.AddsTo(kept) != c.adds {
-			t.Errorf("%s under %s: want %t", c.run.Anomalies, c.run.Injected, c.adds)
-		}
 	}
 }
 

@@ -50,7 +50,7 @@ type Run struct {
 	// Threads is that of [harness.Results].
 	Threads record.ThreadLimit `json:"threads,omitzero"`
 
-	// Format is set by [Run.SetObservations]. It is "" in the lines of earlier releases.
+	// Format is set by [Run.SetObservations]. Runs with different formats have been judged by different rules.
 	Format string `json:"format,omitempty"`
 	// Unreported is set until a night finishes. ReportedBy then names that night, unless it is the run's own.
 	Unreported bool   `json:"unreported,omitempty"`
@@ -58,14 +58,14 @@ type Run struct {
 	// ErrorKind classifies the error with which the run ended.
 	ErrorKind record.ErrorKind `json:"error_kind,omitempty"`
 
-	// Observed is nil in the lines of earlier releases: see [Run.Observations]. It is a pointer so that runs can be compared.
+	// Observed has the [Run.Observations]. It is a pointer so that runs can be compared.
 	Observed *[]Observation `json:"observed,omitempty"`
 	// Supplements is that of the run's [Cell].
 	Supplements string `json:"supplements,omitempty"`
 
 	// Anomalies names the findings as earlier releases did, the worst first, so that their records can be recognized.
 	Anomalies Names `json:"anomalies,omitempty"`
-	// Injected names the kinds of fault that took effect. Earlier releases recorded them only for a swarm.
+	// Injected names the kinds of fault that took effect.
 	Injected Names `json:"injected,omitempty"`
 	// Selected names those of them that had a selector or a shape, with it: "kill:leader".
 	Selected Names `json:"selected,omitempty"`
@@ -177,18 +177,9 @@ func (r Run) test() string {
 func Read(path string) ([]Run, error) {
 	runs, err := history.ReadLines[Run](path)
 	for i := range runs {
-		runs[i].dropEarlierPrefix()
+		runs[i].Migrate()
 	}
 	return runs, err
-}
-
-// dropEarlierPrefix removes the words that earlier versions put before a reason, which only repeat Verdict or Refused.
-func (r *Run) dropEarlierPrefix() {
-	prefix := "this run proves nothing: "
-	if r.Refused {
-		prefix = "refused: "
-	}
-	r.What = strings.TrimPrefix(r.What, prefix)
 }
 
 // Append adds runs to a history. A last line that [Read] ignores is removed.

@@ -1,7 +1,6 @@
 package nights
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -79,11 +78,10 @@ type Observation struct {
 }
 
 func observationOf(f harness.Finding) Observation {
-	o := Observation{Identity: IdentityOf(f), Anomaly: f.Name, Guarantee: f.Guarantee, KnownBug: f.KnownBug}
-	if f.FormerCrash != "" {
-		o.Formerly = identityOf(cmp.Or(f.FormerName, f.Name), f.FormerCrash)
+	return Observation{
+		Identity: IdentityOf(f), Formerly: formerIdentity(f),
+		Anomaly: f.Name, Guarantee: f.Guarantee, KnownBug: f.KnownBug,
 	}
-	return o
 }
 
 func (o Observation) isSymptom() bool { return o.SymptomOf != "" }
@@ -178,24 +176,12 @@ func (r *Run) SetObservations(res harness.Results) {
 	r.Observed = new(ObservationsOf(res))
 }
 
-// Observations returns the outcomes of the run, the worst first. For a line of an earlier release, they are derived from its other fields.
+// Observations returns the outcomes of the run, the worst first.
 func (r Run) Observations() []Observation {
-	switch {
-	case r.Observed != nil:
-		return *r.Observed
-	case r.Verdict == harness.Unknown && r.Cause != "":
-		return []Observation{causeObservation(r.Cause)}
-	case r.Verdict != harness.Invalid && r.Verdict != harness.Allowed:
+	if r.Observed == nil {
 		return nil
 	}
-
-	var all []Observation
-	for _, name := range r.earlierNames() {
-		all = append(all, Observation{Identity: Identity(name), Anomaly: Identity(name).Kind()})
-	}
-	all[0].Guarantee = r.Failure.Guarantee
-	all[0].What = r.What
-	return all
+	return *r.Observed
 }
 
 // outcomes returns the observations of the run that are not symptoms.

@@ -85,10 +85,10 @@ func TestACrashThatWasStoredWithARandomFileNameStaysKnown(t *testing.T) {
 
 func TestAnUpgradeKeepsCrashesAndSymptomsKnown(t *testing.T) {
 	crash := func(now, formerly string) harness.Finding {
-		return harness.Finding{Name: "crash", Crash: now, FormerCrash: formerly}
+		return harness.Finding{Name: "crash", Crash: now, Log: formerly}
 	}
 	old := nightWith(1, 50, crash("INFO closing", ""), crash("no lease for ann", ""), harness.Finding{Name: lost}, harness.Finding{Name: "stale read"})
-	old = with(old, func(r *Run) { r.Format = "" })
+	old = with(old, func(r *Run) { r.Format = withoutSymptoms })
 
 	empty := crash("the log is empty", "INFO closing")
 	findings := []harness.Finding{empty, crash("no lease for NAME", "no lease for bob"), proved(lost, []int{1}), proved("stale read", []int{2, 1})}

@@ -21,12 +21,12 @@ type scope struct {
 type knowledge struct {
 	episodes map[scope]*episode
 	fixes    map[scope]Fix // the latest of each
-	records  earlierRecords
+	records  provisionalRecords
 }
 
 // knowledgeOf follows a history that is sorted by night. It also returns what the night called tonight has shown to be fixed.
 func knowledgeOf(history []Run, tonight string) (k knowledge, fixed []Fix) {
-	k = knowledge{episodes: map[scope]*episode{}, fixes: map[scope]Fix{}, records: earlierRecords{}}
+	k = knowledge{episodes: map[scope]*episode{}, fixes: map[scope]Fix{}, records: provisionalRecords{}}
 	for len(history) > 0 {
 		night := history[0].Night
 		end := 1

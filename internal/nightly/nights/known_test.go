@@ -85,8 +85,8 @@ func TestAFailureIsFixedIfItsSeedsPassOnAChangedServer(t *testing.T) {
 		c.change(&repeats[1])
 
 		history := slices.Concat(first, repeats, nightOf(3, 300, times(1, lost)))
-		fixed := Judge(State{Name: nameOf(2)}, history).Fixed
-		next := Judge(State{Name: nameOf(3)}, Shorten(history, nameOf(3)))
+		fixed := judge(State{Name: nameOf(2)}, history).Fixed
+		next := judge(State{Name: nameOf(3)}, Shorten(history, nameOf(3)))
 		if (len(fixed) == 1) != c.isFixed || (next.Exit == exitcode.Violation) != c.isFixed {
 			t.Errorf("%s: the fixes are %+v, and the next night says %q", name, fixed, next.Headline)
 		}

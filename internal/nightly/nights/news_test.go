@@ -81,7 +81,7 @@ func with(lines []Run, change func(*Run)) []Run {
 func wantLast(t *testing.T, state State, exit int, headline string, nights ...[]Run) Night {
 	t.Helper()
 	state.Name = nights[len(nights)-1][0].Night
-	n := Judge(state, Shorten(slices.Concat(nights...), state.Name))
+	n := judge(state, Shorten(slices.Concat(nights...), state.Name))
 	if n.Exit != exit || n.Headline != headline {
 		t.Errorf("got exit code %d and %q, want %d and %q", n.Exit, n.Headline, exit, headline)
 	}
@@ -157,7 +157,7 @@ func TestAChangedRateIsNewsOnce(t *testing.T) {
 		{25, 1}, {31, 0}, // it returns
 	} {
 		nights = append(nights, nightOf(i, 100, times(c.failed, expired)))
-		if n := Judge(State{Name: nameOf(i)}, Shorten(slices.Concat(nights...), nameOf(i))); n.Exit != c.exit {
+		if n := judge(State{Name: nameOf(i)}, Shorten(slices.Concat(nights...), nameOf(i))); n.Exit != c.exit {
 			t.Errorf("night %d: exit code %d, want %d: %s", i, n.Exit, c.exit, n.Headline)
 		}
 	}

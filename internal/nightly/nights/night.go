@@ -52,8 +52,6 @@ type Night struct {
 	LeftOut []Run `json:"left_out,omitempty"`
 	// NeverMet has the places that a target has declared, and that no run has reached.
 	NeverMet []NeverMet `json:"never_met,omitempty"`
-	// Undecided is empty, because Reasons includes such runs. Earlier releases excused them, and listed them here.
-	Undecided []Reason `json:"undecided,omitempty"`
 	// Groups separates the runs of each of New, Known and Inconclusive by their likely cause.
 	Groups []Group `json:"groups,omitempty"`
 	// Tested has an entry for each target with a verdict.

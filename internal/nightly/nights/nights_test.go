@@ -79,7 +79,7 @@ func TestJudge(t *testing.T) {
 		{"a known bug that hides", knownBug(several("2", "a", 0, valid, 3, valid)), "1 known bug was not found.", 3},
 		{"an error whose repetition is valid", []Run{run("2", "a", 1, failed), run("2", "a", 1, valid)}, "No failures.", 0},
 	} {
-		n := Judge(State{Name: "2", Finished: true}, test.history)
+		n := judge(State{Name: "2", Finished: true}, test.history)
 		if n.Headline != test.headline || n.Exit != test.exit {
 			t.Errorf("%s: %q, exit code %d; expected %q, %d", test.name, n.Headline, n.Exit, test.headline, test.exit)
 		}
@@ -117,7 +117,7 @@ func TestNotReached(t *testing.T) {
 			"No new failures in the tests that ran.", 0, "bug:1"},
 		"a bug that is gone": {slices.Concat(a, b, looked("2", knownBugTries, valid)), "1 known bug was not found.", 3, ""},
 	} {
-		n := Judge(State{Name: "2", Finished: true, Plan: plan}, test.history)
+		n := judge(State{Name: "2", Finished: true, Plan: plan}, test.history)
 		var left []string
 		for _, s := range n.NotReached {
 			left = append(left, s.test()+":"+s.Last)
@@ -137,7 +137,7 @@ func TestFailOnKnown(t *testing.T) {
 		night, failOn string
 		exit          int
 	}{{"1", "", 1}, {"2", "", 0}, {"2", FailOnKnown, 1}, {"3", FailOnKnown, 0}} {
-		if n := Judge(State{Name: test.night, FailOn: test.failOn}, history); n.Exit != test.exit {
+		if n := judge(State{Name: test.night, FailOn: test.failOn}, history); n.Exit != test.exit {
 			t.Errorf("night %s, fail on %q: exit code %d (%s)", test.night, test.failOn, n.Exit, n.Headline)
 		}
 	}
@@ -156,7 +156,7 @@ func TestReasons(t *testing.T) {
 		{Runs: 3, What: "n2 did not answer (4 of 7 or 8)", Cells: []string{"a", "b"}, Folder: "runs/x", Seed: 1},
 		{Runs: 2, What: "out of time after 2m0s", Cells: []string{"a"}, Seed: 2},
 	}
-	if got := Judge(State{Name: "1"}, history).Reasons; !reflect.DeepEqual(got, want) {
+	if got := judge(State{Name: "1"}, history).Reasons; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nexpected %+v", got, want)
 	}
 }
@@ -179,7 +179,7 @@ func TestSwarmWithoutAVerdict(t *testing.T) {
 		for i := range history {
 			history[i].Virtual = test.virtual
 		}
-		if n := Judge(State{Name: "1"}, history); n.Headline != test.headline || n.NoVerdict != len(n.Reasons)*test.unknown {
+		if n := judge(State{Name: "1"}, history); n.Headline != test.headline || n.NoVerdict != len(n.Reasons)*test.unknown {
 			t.Errorf("%+v: %q, %d without a verdict, %d reasons", test, n.Headline, n.NoVerdict, len(n.Reasons))
 		}
 	}
@@ -193,7 +193,7 @@ func TestAllowed(t *testing.T) {
 			history[i].Failure = Fingerprint{Target: "a", Guarantee: harness.Linearizable, Anomaly: "stale read", Faults: fmt.Sprint("fault ", i)}
 		}
 	}
-	n := Judge(State{Name: "1"}, history)
+	n := judge(State{Name: "1"}, history)
 	if n.Exit != 0 || len(n.New) > 0 || len(n.Allowed) != 1 || n.Allowed[0].Runs != 4 || n.Allowed[0].Of != 10 {
 		t.Errorf("exit code %d, new %v, allowed %+v", n.Exit, n.New, n.Allowed)
 	}
@@ -201,7 +201,7 @@ func TestAllowed(t *testing.T) {
 
 // TestMissingPart checks that a night of which a part is missing does not pass.
 func TestMissingPart(t *testing.T) {
-	n := Judge(State{Name: "2", Missing: []string{"3/8"}}, several("2", "a", 0, harness.Valid, 9, harness.Valid))
+	n := judge(State{Name: "2", Missing: []string{"3/8"}}, several("2", "a", 0, harness.Valid, 9, harness.Valid))
 	if n.Exit != 4 || n.Headline != "1 shard is missing." {
 		t.Errorf("%q, exit code %d", n.Headline, n.Exit)
 	}
@@ -231,6 +231,7 @@ func play(q *Queue, night string, verdict func(Cell, uint64) harness.Validity) (
 		}
 		r := run(night, c.Name, seed, verdict(c, seed))
 		r.Bug = c.Bug
+		r.Migrate()
 		q.End(r)
 		order, runs = append(order, fmt.Sprint(c.Name, seed)), append(runs, r)
 	}
@@ -285,7 +286,7 @@ func TestHistory(t *testing.T) {
 	if runs, err := Read(path); err != nil || len(runs) > 0 {
 		t.Errorf("without a file: %v, %v", runs, err)
 	}
-	all := several("1", "a", 1, harness.Invalid, 3, harness.Valid)
+	all := migrated(several("1", "a", 1, harness.Invalid, 3, harness.Valid))
 	if err := Append(path, all[0], all[1]); err != nil {
 		t.Fatal(err)
 	}
@@ -323,7 +324,7 @@ func TestShorten(t *testing.T) {
 	}
 	state, cells := State{Name: "3", Finished: true}, []Cell{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	short := Shorten(history, "3")
-	if got, want := Judge(state, short), Judge(state, history); !reflect.DeepEqual(got, want) {
+	if got, want := judge(state, short), judge(state, history); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v\nexpected %+v", got, want)
 	}
 	if again := Shorten(short, "3"); !reflect.DeepEqual(again, short) {
@@ -350,7 +351,7 @@ func BenchmarkJudge(b *testing.B) {
 		}
 	}
 	for b.Loop() {
-		Judge(State{Name: "20", Spent: time.Hour}, history)
+		judge(State{Name: "20", Spent: time.Hour}, history)
 	}
 }
 
@@ -371,7 +372,7 @@ func TestHistoryWithoutTheLastNewline(t *testing.T) {
 	if err := Append(path, all[1]); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := Read(path); err != nil || !reflect.DeepEqual(got, all) {
+	if got, err := Read(path); err != nil || !reflect.DeepEqual(got, migrated(all)) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
@@ -394,6 +395,7 @@ func simulate(cells []Cell, budget time.Duration, jobs int, took func(Cell) time
 			if r.Took = took(c); fails(c, seed) != "" {
 				r.Verdict, r.Failure.Anomaly = harness.Invalid, fails(c, seed)
 			}
+			r.Migrate()
 			runs = append(runs, going{r, now + r.Took})
 		}
 		first := slices.MinFunc(runs, func(a, b going) int { return int(a.end - b.end) })
@@ -440,7 +442,7 @@ func TestQueueLeavesWhatIsKnown(t *testing.T) {
 func TestABugThatRemainsInItsFixedVersionFailsTheNight(t *testing.T) {
 	bug := PublishedBug{Name: "db#1", Target: "db@1", Fixed: "db@2"}
 	for verdict, want := range map[harness.Validity]int{harness.Valid: 0, harness.Allowed: 1} {
-		n := Judge(State{Name: "2", Finished: true, Published: []PublishedBug{bug}}, []Run{run("2", bug.CellName(true), 1, verdict)})
+		n := judge(State{Name: "2", Finished: true, Published: []PublishedBug{bug}}, []Run{run("2", bug.CellName(true), 1, verdict)})
 		if n.Exit != want || strings.Contains(n.Headline, "1 bug occurs in its fixed version") != (want == 1) {
 			t.Errorf("%s: %q, exit code %d", verdict, n.Headline, n.Exit)
 		}
@@ -454,7 +456,7 @@ func TestAnAllowedLossIsInTheHeadlineAndDoesNotLookLikeAPass(t *testing.T) {
 			history[i].Failure = Fingerprint{Target: "a", Guarantee: harness.Durable, Anomaly: consistency.LostWrite}
 		}
 	}
-	n := Judge(State{Name: "1"}, history)
+	n := judge(State{Name: "1"}, history)
 	if want := "No failures. Acknowledged writes were lost in a, which breaks no promise."; n.Exit != 0 || n.Headline != want {
 		t.Errorf("%q, exit code %d", n.Headline, n.Exit)
 	}

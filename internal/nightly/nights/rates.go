@@ -24,8 +24,8 @@ type Rise struct {
 // sample counts the runs with new seeds that one test had in one night.
 type sample struct {
 	night             string
-	release           release
-	isUnreported      bool // at the start of tonight
+	format            string // of its runs
+	isUnreported      bool   // at the start of tonight
 	verdicts, unknown int
 	hits              map[Identity]int
 }
@@ -57,7 +57,7 @@ func ratesOf(history []Run, tonight string) rates {
 		}
 		samples := all.byCell[r.Cell]
 		if len(samples) == 0 || samples[len(samples)-1].night != r.Night {
-			samples = append(samples, &sample{night: r.Night, release: r.release(), hits: map[Identity]int{}})
+			samples = append(samples, &sample{night: r.Night, format: r.Format, hits: map[Identity]int{}})
 			all.byCell[r.Cell] = samples
 		}
 		s := samples[len(samples)-1]
@@ -137,7 +137,7 @@ func (all rates) usualRate(o Observation, samples []*sample, after string) (usua
 		rate := s.rateOf(o)
 		switch {
 		case s.night <= after || s.isUnreported:
-		case s.release != last.release: // it chose other faults, and had other rules for a verdict
+		case s.format != last.format: // its release chose other faults, and had other rules for a verdict
 		case usual.Hits == 0 && rate.Hits > 0, min(rate.ChanceAgainst(usual), usual.ChanceAgainst(rate)) < all.threshold:
 			usual = rate
 		default:

@@ -51,15 +51,15 @@ func TestANightFirstRepeatsKnownFailuresAndThenTriesNewSeeds(t *testing.T) {
 	}
 	cells := []Cell{{Name: "db", Swarm: true}}
 
-	q := NewQueue(cells, history, "2", 3)
+	q := NewQueue(cells, migrated(history), "2", 3)
 	if got, want := seedsOf(q, "2"), []uint64{6, 3, 10, 11, 12}; !slices.Equal(got, want) || !q.IsRepeat("db", 3) || q.IsRepeat("db", 10) {
 		t.Errorf("got the seeds %v, want %v", got, want)
 	}
 	resumed := append(history, run("2", "db", 6, harness.Valid), run("2", "db", 10, harness.Valid))
-	if limited, unlimited := NewQueue(cells, resumed, "2", 3).RunsLeft(), NewQueue(cells, resumed, "2", 0).RunsLeft(); limited != 3 || unlimited != 0 {
+	if limited, unlimited := NewQueue(cells, migrated(resumed), "2", 3).RunsLeft(), NewQueue(cells, migrated(resumed), "2", 0).RunsLeft(); limited != 3 || unlimited != 0 {
 		t.Errorf("after an interrupt, %d runs are left, and %d without a limit", limited, unlimited)
 	}
-	if got, want := seedsOf(NewQueue(cells, resumed, "2", 3), "2"), []uint64{3, 11, 12}; !slices.Equal(got, want) {
+	if got, want := seedsOf(NewQueue(cells, migrated(resumed), "2", 3), "2"), []uint64{3, 11, 12}; !slices.Equal(got, want) {
 		t.Errorf("after an interrupt, got the seeds %v, want %v", got, want)
 	}
 }
@@ -77,7 +77,7 @@ func TestRepeatedSeedsCountInNoRate(t *testing.T) {
 		fresh[i].Injected = "kill"
 	}
 
-	n := Judge(State{Name: "2"}, slices.Concat(several("1", "db", 5, harness.Invalid, 1000, harness.Valid), repeats, fresh))
+	n := judge(State{Name: "2"}, slices.Concat(several("1", "db", 5, harness.Invalid, 1000, harness.Valid), repeats, fresh))
 	if n.Exit != 0 || len(n.Known) != 1 || n.Known[0].Recurred != 5 || n.Known[0].Runs != 0 {
 		t.Errorf("exit code %d with the known failures %+v", n.Exit, n.Known)
 	}

@@ -19,12 +19,9 @@ func Shorten(history []Run, tonight string) []Run {
 			continue
 		}
 		alike := kind{Run: r, hasLoss: r.hasAllowedLoss()}
-		if r.Observed != nil {
-			alike.Observed = nil
-			alike.outcomes = "observed"
-		}
+		alike.Observed = nil
 		if r.isTracked() {
-			alike.outcomes += fmt.Sprint(r.Observations())
+			alike.outcomes = fmt.Sprint(r.Observations())
 		}
 		alike.Seed, alike.Runs, alike.Took, alike.Failure, alike.What, alike.Folder, alike.Command = 0, 0, 0, Fingerprint{}, "", "", ""
 		alike.Unsimulated = ""

@@ -104,7 +104,7 @@ func TestSyntheticNights(t *testing.T) {
 			isRed := func(target int, runs []Run) bool {
 				changed := slices.Clone(tonight)
 				changed[target] = runs
-				return Judge(State{Name: nameOf(night)}, slices.Concat(history, slices.Concat(changed...))).Exit != exitcode.Valid
+				return judge(State{Name: nameOf(night)}, slices.Concat(history, slices.Concat(changed...))).Exit != exitcode.Valid
 			}
 
 			if night >= firstWeek {
@@ -166,7 +166,7 @@ func TestSyntheticReturnOfAFixedBug(t *testing.T) {
 			}
 
 			if night >= fixedAt {
-				n := Judge(State{Name: nameOf(night)}, slices.Concat(history, tonight))
+				n := judge(State{Name: nameOf(night)}, slices.Concat(history, tonight))
 				if bug.runs > 0 && !hasReturned {
 					hasReturned = true
 					returned.Add(n.Exit == exitcode.Violation && slices.ContainsFunc(n.New, func(f Failure) bool { return f.Identity == "duplicate" }))

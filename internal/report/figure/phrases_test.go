@@ -43,7 +43,7 @@ func TestPhrasesOfTheBuiltInDatatypes(t *testing.T) {
 	if err := folder.WriteJSON(store.ResultsFile, map[string]string{"schema": harness.ResultsSchema}); err != nil {
 		t.Fatal(err)
 	}
-	earlier, err := harness.ReadResults(folder)
+	earlier, err := harness.ReadResults(folder.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,6 +26,9 @@ func Night(hostile string) nights.Night {
 	}
 	history = append(history, nights.Run{Night: "2026-12-12 01:17:00", Cell: "mute" + hostile, Target: "mute", Faults: "kill",
 		What: "nobody answered" + hostile})
+	for i := range history {
+		history[i].Migrate() // it derives the outcomes from the failure
+	}
 	plan := []nights.Cell{
 		{Name: "partition"}, {Name: "kill"},
 		{Name: "mute" + hostile, Target: "mute", Faults: "kill"},

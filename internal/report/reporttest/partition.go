@@ -7,6 +7,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 )
 
@@ -69,7 +70,7 @@ func WithDelayedMinority(outcome history.Type, returnOf func(call time.Duration)
 			p.Return = returnOf(p.Call)
 		}
 	}
-	in.Results.MeasureServed(in.History, in.Info)
+	in.Results.Faults = facts.WithServed(in.Results.Faults, in.History, in.Info, in.Results.WrongOps())
 	return in
 }
 

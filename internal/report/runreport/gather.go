@@ -7,10 +7,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/host/store"
@@ -30,7 +28,7 @@ func Gather(res harness.Results) (figure.Input, error) {
 	recorded := res.Recorded
 	folder := store.Folder{Dir: res.Dir}
 	if recorded == nil && res.Dir != "" {
-		rec, err := harness.Open(folder)
+		rec, err := harness.Open(folder.Dir)
 		if err != nil {
 			return in, err
 		}
@@ -40,7 +38,6 @@ func Gather(res harness.Results) (figure.Input, error) {
 		return in, nil
 	}
 	in.Info, in.History, in.Events = recorded.Info, recorded.History, recorded.Events
-	completeServed(&in)
 	if res.Dir == "" {
 		return in, nil
 	}
@@ -79,27 +76,6 @@ func isEarlierSwarm(info harness.RunInfo) bool {
 // PlanCommand returns the command that runs the plan in the directory of a run.
 func PlanCommand(dir string, info harness.RunInfo) cmdline.Command {
 	return ReplayCommand("run", filepath.Join(dir, store.ReproFile), info)
-}
-
-// completeServed measures what the stored results of an earlier release lack, and keeps the figures that they have.
-func completeServed(in *figure.Input) {
-	hasSlow := func(f record.FaultResult) bool {
-		return f.Served.SlowReads != record.Sides{} || f.Served.SlowWrites != record.Sides{}
-	}
-	stored := in.Results.Faults
-	if slices.ContainsFunc(stored, hasSlow) {
-		return
-	}
-
-	in.Results.MeasureServed(in.History, in.Info)
-	for i, f := range stored {
-		if f.Served != (record.Served{}) {
-			measured := &in.Results.Faults[i].Served
-			f.Served.SlowReads = measured.SlowReads
-			f.Served.SlowWrites = measured.SlowWrites
-			*measured = f.Served
-		}
-	}
 }
 
 // NeedsRunDirectory reports whether a recorded command has to be replaced with one that names the run.

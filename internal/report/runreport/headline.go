@@ -76,7 +76,7 @@ func judgement(r harness.Results) string {
 	case f.Excluded != nil:
 		return fmt.Sprintf(notAViolation+"the promises of %s do not cover %s (%s)",
 			target, layout.Clean(f.Excluded.String(), 60), layout.Clean(f.Excluded.Source, 200))
-	case f.Erased, broken(r.Promises) != "": // earlier releases did not set Erased
+	case f.Erased:
 		return notAViolation + "the disks of a majority of the nodes were wiped"
 	case r.Target == "":
 		return "This does not violate any guarantee that you required"

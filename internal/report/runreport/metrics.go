@@ -289,7 +289,7 @@ func meanFaultLength(in figure.Input) float64 {
 // writeOutage returns the length of a fault's write outage, which is infinite if it lasted until the heal.
 func writeOutage(f record.FaultResult) float64 {
 	switch outage := f.Served.Outage; {
-	case outage == nil: // an earlier release has stored the results
+	case outage == nil: // the nodes that the fault spared had no clients
 		return WriteGap(f)
 	case outage.UntilHeal:
 		return math.Inf(1)

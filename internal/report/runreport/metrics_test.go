@@ -7,7 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/report/reporttest"
 )
@@ -33,7 +33,7 @@ func TestTheWriteOutageIsNeitherAGapNorSlowness(t *testing.T) {
 				})
 			}
 		}
-		in.Results.MeasureServed(in.History, in.Info)
+		in.Results.Faults = facts.WithServed(in.Results.Faults, in.History, in.Info, in.Results.WrongOps())
 
 		got := MetricsOf(in)[MetricOutage]
 		if (got.Detail == UntilHealed) != (c.wantMS == 0) || c.wantMS > 0 && got.value != c.wantMS {
@@ -83,7 +83,7 @@ func TestASlowMismatchIsSlowOnlyIfOtherWritesSucceed(t *testing.T) {
 				p.ConditionFailed = true
 			}
 		}
-		in.Results.MeasureServed(in.History, in.Info)
+		in.Results.Faults = facts.WithServed(in.Results.Faults, in.History, in.Info, in.Results.WrongOps())
 
 		if got := unservedDuring(HitSide, in.Results.Faults...); got.down.pair() != want {
 			t.Errorf("among writes that end with %s, got %q", outcome, got.labelled())
@@ -99,18 +99,5 @@ func TestTheReleasedKeysStillLeaveOutSlowResponses(t *testing.T) {
 	metrics := MetricsOf(in)
 	if timely, all := metrics["minority_reads_served"], metrics["minority_reads_responded"]; timely.String() != "0%" || all.Text != "100%" {
 		t.Errorf("the metrics are %v and %v", timely, all)
-	}
-}
-
-func TestEarlierResultsGetTheirSlowResponsesAndKeepTheRest(t *testing.T) {
-	in := reporttest.WithDelayedMinority(history.OK, reporttest.AfterHalfASecond)
-	served := &in.Results.Faults[0].Served
-	served.SlowReads = record.Sides{}
-	served.SlowWrites = record.Sides{}
-	served.StoppedMS = new(123.0)
-
-	completeServed(&in)
-	if got := in.Results.Faults[0].Served; layout.OrZero(got.SlowReads.Hit) != 1 || layout.OrZero(got.StoppedMS) != 123 {
-		t.Errorf("got %+v", got)
 	}
 }

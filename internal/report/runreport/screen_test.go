@@ -95,7 +95,7 @@ func TestTheNextStep(t *testing.T) {
 	} {
 		options := layout.TextOptions{RunName: "k3f9"}
 		c.in.Folder = runDirectory
-		c.in.Results.Repro = "capsize run raft --runtime virtual --seed 1"
+		c.in.Results.Repro = "capsize run raft --runtime simulation --seed 1"
 		c.change(&c.in, &options)
 		if text := textOf(t, c.in, options); !strings.HasSuffix(text, want+"\n") || strings.Count(text, "capsize ") != 1 {
 			t.Errorf("want %q as the only command:\n%s", want, text)

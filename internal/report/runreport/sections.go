@@ -121,8 +121,7 @@ func operationRows(in figure.Input) []layout.Fact {
 	return []layout.Fact{{Label: "operations", Text: text}}
 }
 
-// accountingRows says what the verdict made of the operations, and why it did not use some responses. Results of earlier releases have
-// no rows.
+// accountingRows says what the verdict made of the operations, and why it did not use some responses.
 func accountingRows(in figure.Input) []layout.Fact {
 	a := in.Results.Accounting
 	total := a.Checked + a.Indeterminate + a.Failed + a.Malformed + a.Unchecked

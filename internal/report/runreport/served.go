@@ -236,13 +236,13 @@ func longOutageText(r harness.Results) string {
 	}
 
 	text := fmt.Sprintf("Long outage: during %s, the healthy majority served %s. A failover should take at most %s.",
-		figure.FaultText(first), whatStopped(*r.LongOutage, first), layout.Span(r.LongOutage.FailoverMS))
+		figure.FaultText(first), whatStopped(*r.LongOutage), layout.Span(r.LongOutage.FailoverMS))
 	for _, o := range r.OtherLongOutages {
 		f, isKnown := faultOfOutage(r, o)
 		if !isKnown {
 			continue
 		}
-		text += " The majority also served " + whatStopped(o, f)
+		text += " The majority also served " + whatStopped(o)
 		if f.ID != first.ID {
 			text += ", during " + figure.FaultText(f)
 		}
@@ -260,13 +260,10 @@ func faultOfOutage(r harness.Results, o record.LongOutage) (record.FaultResult, 
 }
 
 // whatStopped returns the object of "served", as in "no writes for 30 s".
-func whatStopped(o record.LongOutage, during record.FaultResult) string {
+func whatStopped(o record.LongOutage) string {
 	operations := layout.Clean(o.F, 40) + " operations"
 	if o.F == "" {
 		operations = "writes"
-		// The results of earlier releases have these only in the fault.
-		o.LengthMS = layout.OrZero(during.Served.StoppedMS)
-		o.UntilHeal = during.Served.UntilHeal
 	}
 	text := "no " + operations + " for " + layout.Span(o.LengthMS)
 	if o.UntilHeal {

@@ -97,6 +97,7 @@ func TestARunOfGoTestIsNotOfferedToShrink(t *testing.T) {
 	in.Results.Faults[0].Fault = "stall:all"
 	in.Results.Faults[0].Sites = map[string]int{"kv/kv.go:71": 3}
 	in.Info.Repro = "go test example.com/kv -run '^TestKV$' -capsize.seed=7"
+	in.Info.FromUnnamedGoTest = true
 
 	for name, text := range everyForm(t, in) {
 		if strings.Contains(text, " shrink ") || strings.Contains(text, LabelCount) {

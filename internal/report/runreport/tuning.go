@@ -12,8 +12,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
-// tuningOf describes each tuning parameter of a run: "election=200ms (election timeout)". Runs of earlier releases did
-// not record the descriptions.
+// tuningOf describes each tuning parameter of a run: "election=200ms (election timeout)".
 func tuningOf(info harness.RunInfo) []string {
 	var all []string
 	for _, name := range slices.Sorted(maps.Keys(info.Tuning)) {

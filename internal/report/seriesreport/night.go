@@ -83,7 +83,7 @@ func unsimulatedRunRows(runs []nights.Run) []layout.Fact {
 	return rows
 }
 
-// otherReasons returns the reasons for runs without a verdict that no identity describes: errors, and those of an earlier release.
+// otherReasons returns the reasons for runs without a verdict that no identity describes, such as errors.
 func otherReasons(n nights.Night) []nights.Reason {
 	return slices.DeleteFunc(slices.Concat(n.Reasons, n.Excused), func(r nights.Reason) bool { return r.Cause != "" && len(n.Inconclusive) > 0 })
 }

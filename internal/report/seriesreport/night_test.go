@@ -101,7 +101,7 @@ func TestFirstNight(t *testing.T) {
 		}
 	}
 	var b bytes.Buffer
-	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
+	n := judge("1", history)
 	if err := NightText(&b, n, "nightly.html", layout.TextOptions{Width: 80, Program: "capsize"}); err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func TestANightNamesUnsimulatedEventsOfValidRuns(t *testing.T) {
 		history = append(history, nights.Run{Night: "1", Cell: "kv", Target: "kv", Faults: "swarm", Seed: seed, Virtual: true,
 			Verdict: harness.Valid, Unsimulated: "n1 made the system call execve"})
 	}
-	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
+	n := judge("1", history)
 
 	var text, markdown bytes.Buffer
 	if err := NightText(&text, n, "nightly.html", layout.TextOptions{}); err != nil {
@@ -160,7 +160,12 @@ func TestANightNamesUnsimulatedEventsOfValidRuns(t *testing.T) {
 }
 
 func TestTheSummaryOfANightDatesOnlyKnownFailures(t *testing.T) {
-	stale := nights.Failure{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "stale read"}, Runs: 1, Of: 2, Since: "2026-12-10 01:17:00"}
+	stale := nights.Failure{
+		Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "stale read"}, Identity: "stale read",
+		Runs: 1, Of: 2, Since: "2026-12-10 01:17:00",
+	}
+	fresh := stale
+	fresh.New = true
 	accepted := stale
 	accepted.Accepted = "see issue 12"
 	weak := stale
@@ -171,7 +176,7 @@ func TestTheSummaryOfANightDatesOnlyKnownFailures(t *testing.T) {
 		isDated bool
 	}{
 		"known":    {nights.Night{Known: []nights.Failure{stale}}, true},
-		"new":      {nights.Night{New: []nights.Failure{stale}}, false},
+		"new":      {nights.Night{New: []nights.Failure{fresh}}, false},
 		"accepted": {nights.Night{Known: []nights.Failure{accepted}}, false},
 		"too weak": {nights.Night{Inconclusive: []nights.Failure{weak}}, false},
 	} {
@@ -202,7 +207,7 @@ func TestANightExcusesOnlyWeakRuns(t *testing.T) {
 		r.Seed = uint64(i)
 		r.Virtual = true
 	}
-	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
+	n := judge("1", history)
 
 	var text, markdown, junit bytes.Buffer
 	if err := NightJUnit(&junit, n); err != nil {
@@ -244,7 +249,7 @@ func TestEachFailureOfANightAppearsOnce(t *testing.T) {
 		history = append(history, r)
 	}
 
-	n := nights.Judge(nights.State{Name: "2", Finished: true}, history)
+	n := judge("2", history)
 	var text, markdown, page bytes.Buffer
 	if err := errors.Join(NightText(&text, n, "nightly.html", layout.TextOptions{Width: 200}), NightMarkdown(&markdown, n), NightHTML(&page, n)); err != nil {
 		t.Fatal(err)
@@ -294,7 +299,7 @@ func TestANightSaysOnceWhichTargetsHadThreads(t *testing.T) {
 			})
 		}
 	}
-	n := nights.Judge(nights.State{Name: "1", Finished: true}, history)
+	n := judge("1", history)
 
 	var text, markdown bytes.Buffer
 	if err := NightText(&text, n, "nightly.html", layout.TextOptions{}); err != nil {
@@ -316,8 +321,7 @@ func TestANightSaysOnceWhichTargetsHadThreads(t *testing.T) {
 
 func TestEveryReportOfANightSaysWhatWasTested(t *testing.T) {
 	n := nights.Night{
-		// As in the nightly.json of an earlier release, the failure has no identity.
-		Known:  []nights.Failure{{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "lost write"}}},
+		Known:  []nights.Failure{{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "lost write"}, Identity: "lost write"}},
 		Groups: []nights.Group{{Target: "db", Anomalies: []string{"lost write"}, Runs: 9, Warning: "orphaned <stream>", ByWarning: true, Passed: 2}},
 		Tested: []nights.Tested{{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Bound: 0.00985, Repeats: 3, Recurred: 1}},
 		Coverage: []nights.Coverage{{
@@ -397,4 +401,12 @@ func TestANewFailureComesWithItsClue(t *testing.T) {
 			t.Errorf("%v:\n%s", err, text.String())
 		}
 	}
+}
+
+// judge returns a finished night. Its lines need only a Failure, from which the migration derives their outcomes.
+func judge(name string, history []nights.Run) nights.Night {
+	for i := range history {
+		history[i].Migrate()
+	}
+	return nights.Judge(nights.State{Name: name, Finished: true}, history)
 }

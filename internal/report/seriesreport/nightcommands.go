@@ -1,7 +1,6 @@
 package seriesreport
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,9 +19,9 @@ import (
 
 // addCommands gives a failure the commands that repeat, shrink and bisect it. dir is the nightly directory.
 func addCommands(f *nights.Failure, dir, publishedOn string) {
-	var info harness.RunInfo
 	folder := store.Folder{Dir: filepath.Join(dir, f.Folder)}
-	if folder.ReadJSON(store.RunFile, &info) != nil { // CI may keep only history.jsonl between nightly runs
+	info, err := harness.ReadInfo(folder.Dir)
+	if err != nil { // CI may keep only history.jsonl between nightly runs
 		f.Bisect = bisectServer(f, nil)
 		return
 	}
@@ -33,7 +32,7 @@ func addCommands(f *nights.Failure, dir, publishedOn string) {
 		repro = runreport.ReplayCommand("repro", publishedOn+":"+f.Folder, info)
 		rerun = repro.With("runs", 1)
 	}
-	if res, err := harness.ReadResults(folder); err == nil && len(res.Findings) > 0 && res.Findings[0].Name != f.Anomaly && f.Anomaly != "" {
+	if res, err := harness.ReadResults(folder.Dir); err == nil && len(res.Findings) > 0 && res.Findings[0].Name != f.Anomaly && f.Anomaly != "" {
 		repro = repro.With("violation", f.Anomaly) // the run's own headline is another failure
 	}
 	f.Repro = repro.String()
@@ -72,7 +71,7 @@ func bisectServer(f *nights.Failure, repro *cmdline.Command) string {
 	}
 
 	// An older commit may have another crash, which must not count.
-	violation := cmp.Or(string(f.Identity), f.Anomaly)
+	violation := string(f.Identity)
 	if repro != nil && violation != f.Anomaly {
 		repro = new(repro.Without("violation").With("violation", violation))
 	}

@@ -74,7 +74,6 @@ func (s signRow) Text() string {
 func (p *nightPage) addFailures() {
 	n := p.Night
 	for _, f := range slices.Concat(n.New, n.Known) {
-		f.New = f.New || slices.Contains(n.New, f) // earlier releases did not store it
 		row := failureRowOf(f, n.Groups)
 		i := slices.IndexFunc(p.News, func(c newsCard) bool { return c.Mark == row.Mark && c.Target == row.Target })
 		switch {
@@ -97,7 +96,7 @@ func (p *nightPage) addFailures() {
 func acceptancesOf(n nights.Night) (more, narrower []acceptance) {
 	hasOneTarget := !slices.ContainsFunc(n.Plan, func(c nights.Cell) bool { return c.Target != n.Plan[0].Target })
 	for _, f := range slices.Concat(n.New, n.Known, n.Inconclusive) {
-		if f.Identity == "" || cause.Cause(f.Cause).IsWeak() {
+		if cause.Cause(f.Cause).IsWeak() {
 			continue
 		}
 		var bug record.BugReference
@@ -120,7 +119,7 @@ func acceptancesOf(n nights.Night) (more, narrower []acceptance) {
 
 func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 	r := failureRow{
-		Mark: f.Change(), Target: layout.TargetName(f.Target), What: layout.Sentence(f.What), Kind: layout.Clean(cmp.Or(string(f.Identity), f.Anomaly), 300),
+		Mark: f.Change(), Target: layout.TargetName(f.Target), What: layout.Sentence(f.What), Kind: layout.Clean(string(f.Identity), 300),
 		Often: oftenText(f), Seed: f.Seed, Signs: signRows(f, groups), Since: sinceText(f),
 		Note: layout.Clean(f.Accepted, 300), NoteLink: layout.WebAddress(f.Accepted),
 		Commits: commitRangeText(f), Report: reportIn(f.Folder), Command: layout.RecordedCommand(f.Command),
@@ -207,13 +206,10 @@ func sinceText(f nights.Failure) string {
 	return "since " + day(f.Since)
 }
 
-// groupsOf returns the groups of an outcome. Those of an earlier release have its anomaly among others, and a crash has its message.
+// groupsOf returns the groups of an outcome.
 func groupsOf(f nights.Failure, groups []nights.Group) []nights.Group {
-	isOutcome := func(name string) bool {
-		return name == string(f.Identity) || f.Identity == "" && strings.HasPrefix(name, f.Anomaly)
-	}
 	return slices.DeleteFunc(slices.Clone(groups), func(g nights.Group) bool {
-		return g.Target != f.Target || !slices.ContainsFunc(g.Anomalies, isOutcome)
+		return g.Target != f.Target || !slices.Contains(g.Anomalies, string(f.Identity))
 	})
 }
 

@@ -1,7 +1,6 @@
 package seriesreport
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -82,7 +81,7 @@ func failuresText(n nights.Night, target, faults string) string {
 	var b strings.Builder
 	for _, f := range append(slices.Clip(n.New), n.Known...) {
 		if f.Target == target && (f.Faults == faults || slices.Contains(f.Under.List(), faults)) {
-			fmt.Fprintf(&b, "\n%s, %d of %s: %s\n%s\n", layout.Clean(cmp.Or(string(f.Identity), f.Anomaly), 300), f.Runs,
+			fmt.Fprintf(&b, "\n%s, %d of %s: %s\n%s\n", layout.Clean(string(f.Identity), 300), f.Runs,
 				prose.Counted(f.Of, "run"), layout.Sentence(f.What),
 				layout.RecordedCommand(f.Command))
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // environment returns the variables that the runtime of the request dictates.
@@ -111,7 +110,7 @@ func (b *builder) checkFlags() error {
 	for _, name := range []string{"race", "msan", "asan"} {
 		if isSet(name) && b.Runtime != harness.NativeRuntime {
 			return needingCgo{advice.Refuse("cannot build %s with -%s: it requires cgo, which the %s runtime does not support",
-				b.Name, name, runtimename.Shown(b.Runtime)).
+				b.Name, name, b.Runtime).
 				Tryf("remove -%s from the command and from GOFLAGS, or use %s", name, remedy.Set("runtime", "native"))}
 		}
 	}
@@ -187,7 +186,7 @@ func (b *builder) explain(ctx context.Context, err error, flags, packages []stri
 	const withCgo = "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}"
 	listed, _ := b.tool.with("CGO_ENABLED=1").run(ctx, nil, slices.Concat([]string{"list", "-e", "-deps", "-f", withCgo}, flags, packages)...)
 	if users := strings.Fields(string(listed)); len(users) > 0 {
-		refusal.Why = fmt.Sprintf("%s uses cgo, which the %s runtime does not support", users[0], runtimename.Shown(b.Runtime))
+		refusal.Why = fmt.Sprintf("%s uses cgo, which the %s runtime does not support", users[0], b.Runtime)
 		refusal = refusal.Tryf("use %s, or select a pure Go implementation with -tags", remedy.Set("runtime", "native"))
 		return needingCgo{refusal}
 	}

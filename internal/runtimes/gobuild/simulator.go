@@ -19,7 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/simulation/guest"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // checkSystem returns an error if the runtime of the request cannot run a server on this machine.
@@ -29,7 +28,7 @@ func checkSystem(where, goos, goarch string) error {
 	switch {
 	case goos != "linux" && where != harness.ContainerRuntime:
 		return advice.Error{
-			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", runtimename.Shown(where), goos),
+			Err: fmt.Errorf("the %s runtime can run Go servers only on Linux, not on %s", where, goos),
 		}.Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", "containers"))
 	case where == harness.VirtualRuntime && goarch != "amd64" && goarch != "arm64":
 		return advice.Error{

@@ -24,7 +24,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/runtimes/imagename"
 	"github.com/capsize-dev/capsize/internal/runtimes/images"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // Request names an image, as the arguments of images.Resolve do.
@@ -40,7 +39,7 @@ var found sync.Map
 // container engine, the cache and the registry, in that order. If the image is not to be had, the error wraps an images.NotFoundError.
 func Get(ctx context.Context, r Request, progress func(string)) (harness.Executable, error) {
 	if runtime.GOOS != "linux" {
-		return harness.Executable{}, advice.Error{Err: fmt.Errorf("the %s runtime can run images only on Linux", runtimename.Shown(r.Runtime))}.
+		return harness.Executable{}, advice.Error{Err: fmt.Errorf("the %s runtime can run images only on Linux", r.Runtime)}.
 			Tryf("%s, or use %s", remedy.UseLinux(), remedy.Set("runtime", harness.ContainerRuntime))
 	}
 	c, err := openCache()

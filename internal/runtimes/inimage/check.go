@@ -13,7 +13,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 )
 
 // keyTests has a test for each of some keys of a service.
@@ -64,13 +63,13 @@ func (tests keyTests) usedBy(containers []*project.Container) (used []string) {
 // ignores.
 func Check(p *project.Project, runtime string) (notes []string, err error) {
 	if refused := refusedOfNetworks(p); len(refused) > 0 {
-		return nil, advice.Refuse("the %s runtime cannot honour %s", runtimename.Shown(runtime), prose.And(refused)).
+		return nil, advice.Refuse("the %s runtime cannot honour %s", runtime, prose.And(refused)).
 			Tryf("remove what the servers can do without, in the file or with KEY: !reset in an override file; or use %s",
 				remedy.Set("runtime", harness.ContainerRuntime))
 	}
 
 	if ignored := ignoredKeys.usedBy(p.Containers); len(ignored) > 0 {
-		notes = append(notes, "the "+runtimename.Shown(runtime)+" runtime ignores what only containers can honour: "+strings.Join(ignored, ", "))
+		notes = append(notes, "the "+runtime+" runtime ignores what only containers can honour: "+strings.Join(ignored, ", "))
 	}
 	return notes, nil
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 	"github.com/capsize-dev/capsize/targets/program"
 )
@@ -71,17 +70,6 @@ func MoveToTopic(flags *pflag.FlagSet, group plankey.Group, names ...string) {
 	}
 }
 
-// OldNames maps the deprecated name of each flag to its present name.
-func OldNames() map[string]string {
-	names := map[string]string{}
-	for _, key := range keys {
-		if key.OldName != "" {
-			names[plankey.Dashed(key.OldName)] = key.FlagName()
-		}
-	}
-	return names
-}
-
 // Given returns the keys whose flags were set, so that --rate 0 can override a recommended rate.
 func Given(flags *pflag.FlagSet) map[string]bool {
 	given := map[string]bool{}
@@ -102,10 +90,6 @@ func define(flags *pflag.FlagSet, key plankey.Key, p *plans.Plan) {
 	name, short, help := key.FlagName(), key.Shorthand, Help(key.Name)
 	switch value := field.Addr().Interface().(type) {
 	case *string:
-		if key.Name == "runtime" {
-			BindRuntime(flags, value, help)
-			break
-		}
 		flags.StringVarP(value, name, short, *value, help)
 	case *[]string:
 		flags.StringArrayVarP(value, name, short, *value, help)
@@ -134,27 +118,6 @@ func define(flags *pflag.FlagSet, key plankey.Key, p *plans.Plan) {
 	}
 	flags.Lookup(name).Annotations = annotations
 }
-
-// BindRuntime defines --runtime, which sets the stored name of a runtime.
-func BindRuntime(flags *pflag.FlagSet, runtime *string, help string) {
-	flags.Var(runtimeValue{runtime}, "runtime", help)
-}
-
-type runtimeValue struct{ stored *string }
-
-func (v runtimeValue) String() string {
-	if v.stored == nil {
-		return ""
-	}
-	return *v.stored
-}
-
-func (v runtimeValue) Set(name string) error {
-	*v.stored = runtimename.Stored(name)
-	return nil
-}
-
-func (runtimeValue) Type() string { return "string" }
 
 type seedValue struct{ seed **uint64 }
 

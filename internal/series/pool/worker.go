@@ -153,7 +153,7 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 		result.Err = fmt.Errorf("cannot record the run in %s: %w", out, syscall.ENOSPC)
 	case dir != "":
 		result.Dir = dir
-		result.Results, result.Err = harness.ReadResults(store.Folder{Dir: result.Dir})
+		result.Results, result.Err = harness.ReadResults(result.Dir)
 	case timeout.Err() != nil:
 		result.Err = errors.New("the run timed out, so its worker process was killed")
 	default:

@@ -44,7 +44,7 @@ type ReadOptions struct {
 // ResultsOf returns the results of a run. If they have the format of another version, the run is judged again, and
 // nothing is written.
 func (l *Library) ResultsOf(ctx context.Context, folder store.Folder) (harness.Results, error) {
-	res, err := harness.ReadResults(folder)
+	res, err := harness.ReadResults(folder.Dir)
 	if !errors.Is(err, harness.ErrOtherResults) {
 		return res, err
 	}

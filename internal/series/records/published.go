@@ -83,7 +83,7 @@ func fetchBranch(ctx context.Context, top, tracking string) error {
 // RewriteReports writes the reports of a run in a nightly directory again, because their commands say where the run is: in dir, or on
 // the branch publishedOn if that is not empty. If this fails, as for a run of another version, the old reports stay.
 func RewriteReports(dir, publishedOn string) {
-	res, err := harness.ReadResults(store.Folder{Dir: dir})
+	res, err := harness.ReadResults(dir)
 	if err != nil {
 		return
 	}

@@ -236,7 +236,7 @@ func (l *Library) alternativesTo(g harness.Guarantee, s *Subject) string {
 }
 
 func (l *Library) readRun(folder store.Folder, r ReadOptions) (Subject, error) {
-	rec, err := harness.Open(folder)
+	rec, err := harness.Open(folder.Dir)
 	if err != nil {
 		return Subject{}, advice.Refuse("%v", err)
 	}

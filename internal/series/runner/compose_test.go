@@ -40,7 +40,7 @@ func inputOfNewProject(t *testing.T) []byte {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux simulates a Compose project")
 	}
-	run, err := runnertest.New(t).Resolve(inspectedProject(t, "runtime: virtual"))
+	run, err := runnertest.New(t).Resolve(inspectedProject(t, "runtime: simulation"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -107,7 +107,7 @@ func (r *Runner) measure(ctx context.Context, run Resolved, out string) (time.Du
 	res, err := r.Run(ctx, run, out)
 	var info harness.RunInfo
 	if res.Dir != "" {
-		_ = store.Folder{Dir: res.Dir}.ReadJSON(store.RunFile, &info) // without it, nothing was measured
+		info, _ = harness.ReadInfo(res.Dir) // without it, nothing was measured
 	}
 
 	switch {

@@ -9,7 +9,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/series/pool"
 	"github.com/capsize-dev/capsize/internal/series/runner"
 	"github.com/capsize-dev/capsize/internal/series/runnertest"
@@ -60,7 +59,7 @@ func TestALossAfterAPowerFailureIsReplayedWithAnOrderedJournal(t *testing.T) {
 			t.Errorf("%+v: the replay is %+v, and the notes are %q", c, res.JournalReplay, res.Notes)
 		}
 
-		stored, err := harness.Open(store.Folder{Dir: res.Dir})
+		stored, err := harness.Open(res.Dir)
 		again := harness.Judge(t.Context(), stored, workloads.Set().Checker, harness.Budget{})
 		if err != nil || again.JournalReplay != res.JournalReplay || !slices.Equal(again.Notes, res.Notes) {
 			t.Errorf("%+v: from disk, the replay is %+v, and the notes are %q (%v)", c, again.JournalReplay, again.Notes, err)

@@ -20,7 +20,7 @@ import (
 func nightOf(t *testing.T, arguments string) string {
 	t.Helper()
 	plan := writeFile(t, "plan.yaml", []byte("run: go run ./testdata/store "+arguments+
-		"\nspeaks: http\nworkload: set\nruntime: virtual\nnodes: 1\nrate: 50\ntime_limit: 2s\nnemesis: none\n"))
+		"\nspeaks: http\nworkload: set\nruntime: simulation\nnodes: 1\nrate: 50\ntime_limit: 2s\nnemesis: none\n"))
 	out := t.TempDir()
 	invoke(t, "nightly %s --allow-command --runs 1 --out %s", plan, out)
 	return out

@@ -141,7 +141,7 @@ func TestSupervisedServersRepeat(t *testing.T) {
 
 // wantExactRepeats simulates each seed twice: first alone on an otherwise idle machine, and then beside other runs and busy loops.
 func wantExactRepeats(t *testing.T, runs int, arguments string) {
-	const command = "run --runtime virtual --seed %d --out %s %s"
+	const command = "run --runtime simulation --seed %d --out %s %s"
 	dir := t.TempDir()
 	firstOut := func(i int) string { return filepath.Join(dir, fmt.Sprint(i)) }
 	secondOut := func(i int) string { return firstOut(i) + strings.Repeat("-again", 20) }

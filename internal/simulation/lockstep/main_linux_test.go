@@ -87,7 +87,7 @@ func (p plan) command(t *testing.T) (cmd *exec.Cmd, out string) {
 	if p.schedule != nil {
 		faults = []string{"--schedule", writeFile(t, "schedule.yaml", []byte(strings.Join(p.schedule, "\n")))}
 	}
-	const defaults = "run --runtime virtual --concurrency 6 --rate 100 --time-limit 2s --seed 1"
+	const defaults = "run --runtime simulation --concurrency 6 --rate 100 --time-limit 2s --seed 1"
 	args := slices.Concat(strings.Fields(defaults), []string{"--out", p.out}, faults)
 	if p.file != "" {
 		args = slices.Concat(args, strings.Fields(p.flags), []string{"--allow-command", writeFile(t, "plan.yaml", []byte(p.file))})
@@ -167,10 +167,10 @@ func (p plan) run(t *testing.T) outcome {
 
 	o := outcome{output: string(output)}
 	if o.folder, err = store.Resolve(out, store.Latest); err == nil {
-		o.Recorded, err = harness.Open(o.folder)
+		o.Recorded, err = harness.Open(o.folder.Dir)
 	}
 	if err == nil {
-		o.results, err = harness.ReadResults(o.folder)
+		o.results, err = harness.ReadResults(o.folder.Dir)
 	}
 	if err != nil {
 		t.Fatalf("%v: %v\n%s", cmd, err, output)

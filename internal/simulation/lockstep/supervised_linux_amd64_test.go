@@ -285,7 +285,7 @@ func TestAClusterFormsFromItsInitializedDisks(t *testing.T) {
 		t.Run(target, func(t *testing.T) {
 			t.Parallel()
 			out := t.TempDir()
-			invoke(t, "run %s --runtime virtual --nemesis none --time-limit 1s --seed 1 --out %s", target, out)
+			invoke(t, "run %s --runtime simulation --nemesis none --time-limit 1s --seed 1 --out %s", target, out)
 			for name, content := range recordedFiles(t, out) {
 				if regexp.MustCompile(slowPath).MatchString(content) {
 					t.Errorf("%s matches %#q:\n%s", name, slowPath, content)
@@ -342,14 +342,14 @@ func TestInstalledDatastoresLoseOnlyWhatTheyHaveNotSynced(t *testing.T) {
 			schedule := writeFile(t, "schedule.yaml", []byte(strings.Join(powerLosses("").schedule, "\n")))
 			for option, want := range map[string]harness.Validity{c.safe: harness.Valid, c.unsafe: harness.Invalid} {
 				out := t.TempDir()
-				invoke(t, "run %s --option %s --runtime virtual --require durable --schedule %s --time-limit 2s --rate 100 --seed 1 --out %s",
+				invoke(t, "run %s --option %s --runtime simulation --require durable --schedule %s --time-limit 2s --rate 100 --seed 1 --out %s",
 					c.target, option, schedule, out)
 
 				folder, err := store.Resolve(out, store.Latest)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if results, err := harness.ReadResults(folder); err != nil || results.Verdict != want || len(results.Unsimulated) > 0 {
+				if results, err := harness.ReadResults(folder.Dir); err != nil || results.Verdict != want || len(results.Unsimulated) > 0 {
 					t.Errorf("with %s, the verdict is %s (%v), want %s: %s %v", option, results.Verdict, err, want, results.Reason, results.Notes)
 				}
 			}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/cli"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
@@ -74,7 +73,7 @@ func (s server) run(t *testing.T, wantExit int, faults string, serverArgs ...str
 
 	out := t.TempDir()
 	exit, output := capsize(t, slices.Concat(
-		[]string{"run", "--runtime", "virtual", "--speaks", "http", "--nemesis", faults, "--out", out},
+		[]string{"run", "--runtime", "simulation", "--speaks", "http", "--nemesis", faults, "--out", out},
 		[]string{"--seed", "1", "--runs", fmt.Sprint(seeds), "--fail-fast"},
 		strings.Fields(s.flags),
 		[]string{"--", "go", "run", "./testdata/" + s.name},
@@ -99,7 +98,7 @@ func (s server) site(t *testing.T, text string) string {
 
 // hitSites returns the call sites at which the faults of a run acted, or nil if there is no such run.
 func hitSites(dir string) []string {
-	res, _ := harness.ReadResults(store.Folder{Dir: dir})
+	res, _ := harness.ReadResults(dir)
 	var sites []string
 	for _, f := range res.Faults {
 		for site := range f.Sites {

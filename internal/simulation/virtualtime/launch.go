@@ -337,8 +337,7 @@ func outcome(folder store.Folder, code int, stuck error) error {
 		return fmt.Errorf("cannot record the run in %s: %w", filepath.Dir(folder.Dir), syscall.ENOSPC)
 	}
 
-	var info harness.RunInfo
-	err := folder.ReadJSON(store.RunFile, &info)
+	info, err := harness.ReadInfo(folder.Dir)
 	if err == nil && info.Status != "running" {
 		return nil
 	}

@@ -33,7 +33,7 @@ func (l launcher) recordPass(ctx context.Context) (p pass) {
 	for _, node := range nodes {
 		coverage.Take(ctx, filepath.Join(l.folder.Path(store.NodesDir), node.Name(), coverage.SamplesFile))
 	}
-	p.Recorded, p.unreadable = harness.Open(l.folder)
+	p.Recorded, p.unreadable = harness.Open(l.folder.Dir)
 	return p
 }
 

@@ -54,6 +54,12 @@ var concepts = []concept{
 		instead: "declare the key in harness/plans/keys.go",
 		planted: []string{`flags.IntVar(&p.Keys, "keys", 0, "")`},
 	}, {
+		name:    "reading a stored file",
+		pattern: `\.ReadJSON\(((store\.)?(RunFile|ResultsFile)|(nightdir\.)?NightFile),`,
+		except:  []string{"harness/results", "internal/nightly/nightdir/"},
+		instead: "call harness.ReadInfo, harness.ReadResults or nightdir.ReadNight, which apply the migrations",
+		planted: []string{"folder.ReadJSON(store.RunFile, &info)", "store.Folder{Dir: dir}.ReadJSON(nightdir.NightFile, &last)"},
+	}, {
 		name: "a suggested command",
 		pattern: `^"[^"]*\bcapsize [a-z]+( [^"]*)? " \+ [^"]|^fmt\.\w+f\((\w+, )?"[^"]*\bcapsize [a-z]+( --[a-z-]+)* %s|` +
 			`^strings\.(Cut|Trim|Replace)\w*\([\w.]*\.(Repro|Command|Bisect),`,

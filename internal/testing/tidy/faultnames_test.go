@@ -17,7 +17,7 @@ import (
 var mayReadFaultNames = map[string]string{
 	"internal/contract/faultname/faultname.go": "it is the parser",
 	"internal/contract/faultname/sites.go":     "it is the parser",
-	"harness/history/effects.go":               "it supplies the effects that old records lack",
+	"harness/history/migrations.go":            "it supplies the effects that old records lack",
 	"harness/consistency/guarantee.go":         "an exclusion names a kind of fault",
 	"internal/judge/facts/losses.go":           "an exclusion names a kind of fault",
 	"harness/harnesstest/fault.go":             "it checks that a name can be typed",

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
@@ -79,33 +78,11 @@ func (c Command) Without(name string) Command {
 	return c
 }
 
-// Renaming gives a flag another name.
-func (c Command) Renaming(name, newName string) Command {
-	c.Flags = slices.Clone(c.Flags)
-	for i := range c.Flags {
-		if c.Flags[i].Name == name {
-			c.Flags[i].Name = newName
-		}
-	}
-	return c
-}
-
 // String returns the command in the form that is stored. [Parse] reads it.
 func (c Command) String() string { return c.withProgram(StoredProgram) }
 
 // Typed returns the command as this user types it, in one line of printable text.
-func (c Command) Typed() string { return c.withShownNames().withProgram(Program()) }
-
-// withShownNames replaces the stored name of a runtime with the one that users see.
-func (c Command) withShownNames() Command {
-	c.Flags = slices.Clone(c.Flags)
-	for i, f := range c.Flags {
-		if f.Name == "runtime" {
-			c.Flags[i].Value = runtimename.Shown(f.Value)
-		}
-	}
-	return c
-}
+func (c Command) Typed() string { return c.withProgram(Program()) }
 
 func (c Command) withProgram(program string) string {
 	text := program + " " + c.Subcommand

@@ -63,3 +63,20 @@ func TestParseRejectsWhatCapsizeDoesNotWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestMigrateRespellsOnlyTheWordsOfCapsize(t *testing.T) {
+	for stored, want := range map[string]string{
+		"capsize run raft --duration 2s --runtime virtual": "capsize run raft --fault-duration 2s --runtime simulation",
+		"lww --runtime virtual --seed 1":                   "lww --runtime simulation --seed 1",
+		"capsize run virtual --workload virtual":           "",
+		"capsize run --client './c --duration 1s'":         "",
+		"capsize run -- ./s --runtime virtual --duration":  "",
+	} {
+		if want == "" {
+			want = stored
+		}
+		if got := Migrate(stored); got != want {
+			t.Errorf("%s became %s", stored, got)
+		}
+	}
+}

@@ -9,9 +9,6 @@ import (
 
 // Retype returns a stored command with the program that the user types. A command of another program, such as go test, is unchanged.
 func Retype(stored, program string) string {
-	if c, isExact := Parse(stored); isExact {
-		return c.withShownNames().withProgram(program)
-	}
 	if rest, isOurs := strings.CutPrefix(stored, StoredProgram+" "); isOurs {
 		return program + " " + rest
 	}

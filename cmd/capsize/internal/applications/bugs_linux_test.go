@@ -16,7 +16,7 @@ import (
 )
 
 // simulate leaves the load and the faults to the defaults, because a user does not know which of them a bug needs.
-const simulate = "capsize run --allow-command --runtime virtual --seed 1"
+const simulate = "capsize run --allow-command --runtime simulation --seed 1"
 
 // expect simulates the project with some environment variables. The run must be a violation with the findings, or valid if none is given.
 func (p project) expect(variables string, findings ...string) {

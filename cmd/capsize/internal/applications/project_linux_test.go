@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 )
@@ -49,7 +48,7 @@ func (p project) run(line string, exit int) string {
 
 func (p project) latestResults() harness.Results {
 	p.t.Helper()
-	res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(p.dir, "results/runs/latest")})
+	res, err := harness.ReadResults(filepath.Join(p.dir, "results/runs/latest"))
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -17,7 +17,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
@@ -149,7 +148,7 @@ func newCall(t *testing.T, s subject, round int) *call {
 		c.want = exitcode.Unknown
 	}
 
-	c.plan = s.plan + fmt.Sprintf("runtime: virtual\nseed: %d\nfail_fast: true\n", lastSeed-period+1)
+	c.plan = s.plan + fmt.Sprintf("runtime: simulation\nseed: %d\nfail_fast: true\n", lastSeed-period+1)
 	if round < len(shortLimits) {
 		c.plan += "time_limit: " + shortLimits[round] + "\n"
 	}
@@ -179,7 +178,7 @@ func (c *call) findShown() bool {
 	for _, parent := range []string{c.out, filepath.Join(c.out, "runs")} {
 		entries, _ := os.ReadDir(parent) // only nightly has the second one
 		for _, entry := range entries {
-			res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(parent, entry.Name())})
+			res, err := harness.ReadResults(filepath.Join(parent, entry.Name()))
 			if err == nil && (res.Verdict == harness.Invalid || len(res.Unconfirmed) > 0) {
 				c.shown = res
 				return true

@@ -50,7 +50,7 @@ func TestTheDefaultFaultsReachAPrimaryBehindAnApplication(t *testing.T) {
 		"command: redis-server --dir /data --protected-mode no --replicaof redis 6379, volumes: [/data]}\n"
 	w.write("compose.yaml", capsizetest.ReadFile(t, "testdata/proxies/compose.yaml")+replica)
 
-	res := w.runWithDefaults("--runtime", "virtual", "--rate", "20", "--seed", "1", "--env", "COMPOSE_PROFILES=nginx")
+	res := w.runWithDefaults("--runtime", "simulation", "--rate", "20", "--seed", "1", "--env", "COMPOSE_PROFILES=nginx")
 	var kinds []string
 	for _, f := range res.Faults {
 		if f.TookEffect && slices.Contains(f.Nodes, "redis") {

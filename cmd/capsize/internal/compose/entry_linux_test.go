@@ -7,12 +7,11 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
 // oneKill is the flags of a short simulation in which an application must notice a fault of its database.
-const oneKill = " --allow-command --runtime virtual --seed 1 --rate 10 --nemesis kill:redis --time-limit 15s"
+const oneKill = " --allow-command --runtime simulation --seed 1 --rate 10 --nemesis kill:redis --time-limit 15s"
 
 func TestClientsEnterWhereTheTeamsBrowserDoes(t *testing.T) {
 	for _, c := range []struct {
@@ -50,10 +49,10 @@ func TestADeadApplicationEndsTheRunWithItsCrash(t *testing.T) {
 	w := newWorkspace(t, "testdata/entry", "redis")
 	t.Parallel()
 	w.write("schedule.yaml", "- {at: 5s, for: 1s, fault: 'kill:redis'}")
-	w.expect("capsize run single.yaml --env ROLE=fragile --schedule schedule.yaml --time-limit 5m --allow-command --runtime virtual --seed 1",
+	w.expect("capsize run single.yaml --env ROLE=fragile --schedule schedule.yaml --time-limit 5m --allow-command --runtime simulation --seed 1",
 		exitcode.Violation, "VIOLATION .* web crashed at 5", "cannot reach the database, so giving up")
 
-	res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(w.dir, "results/runs/latest")})
+	res, err := harness.ReadResults(filepath.Join(w.dir, "results/runs/latest"))
 	if length := time.Duration(res.DurationMS) * time.Millisecond; err != nil || length > 10*time.Second {
 		t.Errorf("the run took %s, and found %q; error %v", length, capsizetest.Anomalies(res), err)
 	}

@@ -46,7 +46,7 @@ func TestASimulationWaitsForASlowJob(t *testing.T) {
 	testtier.Nightly(t)
 	w := newWorkspace(t, "testdata/slow-job", "redis", "postgres")
 	t.Parallel()
-	w.expect("capsize run compose.yaml --runtime virtual --connect store --tuning journal=ordered --out first"+onePowerLoss, exitcode.Valid)
+	w.expect("capsize run compose.yaml --runtime simulation --connect store --tuning journal=ordered --out first"+onePowerLoss, exitcode.Valid)
 	w.expect("cp first/latest/repro.yaml . && capsize run repro.yaml --allow-command --out again", exitcode.Valid)
 	w.expect("cmp first/latest/history.jsonl again/latest/history.jsonl", 0)
 

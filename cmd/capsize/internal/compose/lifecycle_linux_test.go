@@ -39,7 +39,7 @@ func TestAHealthCheckRunsDuringTheStartAlthoughNoServiceWaitsForIt(t *testing.T)
   replica:
     command: [sh, -c, "sleep 3; exec redis-server --dir /data --protected-mode no --replicaof primary 6379"]
     healthcheck: {test: [CMD, redis-cli, -h, primary, eval, "redis.log(redis.LOG_WARNING, 'the check has run')", "0"], interval: 1s}`)
-	w.expect("capsize run compose.yaml --allow-command --runtime virtual --nemesis none --time-limit 2s --rate 30 --seed 1", exitcode.Valid)
+	w.expect("capsize run compose.yaml --allow-command --runtime simulation --nemesis none --time-limit 2s --rate 30 --seed 1", exitcode.Valid)
 	w.expect("cat results/runs/latest/nodes/primary/server.log", 0, "the check has run")
 }
 
@@ -92,7 +92,7 @@ func TestARestartFollowsComposeOrTheEngine(t *testing.T) {
 			t.Parallel()
 			w.write("compose.override.yaml", "services: {"+c.services+"}")
 			w.write("schedule.yaml", "["+c.schedule+"]")
-			w.expect("capsize run compose.yaml --allow-command --runtime virtual --schedule schedule.yaml --time-limit 60s --rate 10 --seed 1",
+			w.expect("capsize run compose.yaml --allow-command --runtime simulation --schedule schedule.yaml --time-limit 60s --rate 10 --seed 1",
 				c.exit, c.pattern)
 			if c.hookRuns != "" {
 				w.expect("cd results/runs/latest && "+countHooks, 0, "^"+c.hookRuns+"$")

@@ -44,7 +44,7 @@ func TestTheDefaultFaultsMoveTheServiceBehindAProxy(t *testing.T) {
 			testtier.Nightly(t) // it takes a whole round of faults
 			w := newWorkspace(t, "testdata/move", "redis")
 			t.Parallel()
-			res := w.runWithDefaults("--runtime", "virtual", "--rate", "20", "--seed", "1", "--env", "UPSTREAM="+upstream)
+			res := w.runWithDefaults("--runtime", "simulation", "--rate", "20", "--seed", "1", "--env", "UPSTREAM="+upstream)
 			if res.Verdict != want || len(res.Faults) == 0 {
 				t.Fatalf("the run is %s after %d faults, want %s", res.Verdict, len(res.Faults), want)
 			}
@@ -62,5 +62,5 @@ func TestAStaticAddressDoesNotMove(t *testing.T) {
 services: {redis: {image: capsize-standin/redis, command: redis-server --protected-mode no, networks: {default: {ipv4_address: 10.231.81.9}}}}
 networks: {default: {ipam: {config: [{subnet: 10.231.81.0/24}]}}}
 `)
-	w.expect(runMoving+" --nemesis move --runtime virtual", exitcode.Usage, "redis: its address is fixed in the Compose file")
+	w.expect(runMoving+" --nemesis move --runtime simulation", exitcode.Usage, "redis: its address is fixed in the Compose file")
 }

@@ -13,7 +13,7 @@ const pauseTheLeader = " --allow-command --nemesis pause:redis.leader --time-lim
 func TestAnApplicationNeedsNoPlan(t *testing.T) {
 	w := newWorkspace(t, "testdata/no-plan", "redis")
 	t.Parallel()
-	w.expect("capsize run compose.yaml --runtime virtual"+pauseTheLeader, exitcode.Valid,
+	w.expect("capsize run compose.yaml --runtime simulation"+pauseTheLeader, exitcode.Valid,
 		`an application that depends on redis members api, redis \(redis-1, redis-2\), ticker `,
 		"with health=GET /internal/ok", "capsize init compose.yaml")
 	w.expect("grep -o 'redis-[12]' results/runs/latest/faults.jsonl | sort -u", 0, "^redis-2$")

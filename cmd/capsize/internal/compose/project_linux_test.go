@@ -15,7 +15,6 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 	"github.com/capsize-dev/capsize/targets"
@@ -189,7 +188,7 @@ schedule: [{at: 1s, for: 2s, fault: "kill:redis"}]
 `)
 	w.expect("capsize run plan.yaml --allow-command", exitcode.Violation, "worker crashed")
 
-	run, err := harness.Open(store.Folder{Dir: filepath.Join(w.dir, "results/runs/latest")})
+	run, err := harness.Open(filepath.Join(w.dir, "results/runs/latest"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,7 @@ func TestASearchInitializesAnImageOnce(t *testing.T) {
 	w := newWorkspace(t, "testdata/entrypoint", "redis")
 	t.Parallel()
 	// The search repeats its first failure, on the data that it initialized for that run.
-	const run = "capsize run compose.yaml --runtime virtual --env APPENDFSYNC=no" + onePowerLoss
+	const run = "capsize run compose.yaml --runtime simulation --env APPENDFSYNC=no" + onePowerLoss
 	w.expect(run+" --seed 1 --runs 3 --jobs 1 --out search", exitcode.Violation, "repeating its seed gave the same history")
 	w.expect(run+" --seed 1 --out alone", exitcode.Violation)
 	w.expect("cmp search/latest/history.jsonl alone/latest/history.jsonl", 0)
@@ -76,11 +76,11 @@ func TestABuiltInTargetRunsFromItsImage(t *testing.T) {
 		w.expect(run+" --nemesis flip", exitcode.Valid)
 	}
 	w.expect("docker save capsize-standin/etcd -o etcd.tar", 0)
-	w.expect("capsize run etcd --image capsize-standin/etcd --upgrade-to ./etcd.tar --runtime virtual --nodes 3 --time-limit 20s --rate 20 --seed 1",
+	w.expect("capsize run etcd --image capsize-standin/etcd --upgrade-to ./etcd.tar --runtime simulation --nodes 3 --time-limit 20s --rate 20 --seed 1",
 		exitcode.Valid, "; 3 nodes upgraded to ")
 	w.write("roles.yaml", "roles:\n  store: {target: etcd, image: capsize-standin/etcd, nodes: 1}\n"+
 		"  cache: {image: capsize-standin/redis, run: redis-server --protected-mode no, speaks: redis}")
-	w.expect("capsize run roles.yaml --allow-command --runtime virtual --nemesis pause --time-limit 4s --interval 2s --seed 1", exitcode.Valid)
+	w.expect("capsize run roles.yaml --allow-command --runtime simulation --nemesis pause --time-limit 4s --interval 2s --seed 1", exitcode.Valid)
 }
 
 func TestWithoutDockerAnImageRunsNatively(t *testing.T) {
@@ -116,7 +116,7 @@ func TestAFailureInContainersLeadsToAnExactReplay(t *testing.T) {
 
 	w.expect("docker tag capsize-standin/valkey "+tag, 0) // which has no redis-server
 	w.expect("cp -RL results/runs/latest real", 0)
-	w.expect("capsize repro latest --allow-command --runtime virtual", exitcode.Violation,
+	w.expect("capsize repro latest --allow-command --runtime simulation", exitcode.Violation,
 		tag+" is another image now", `occurred in simulation with seed \d+: lost write`, "capsize why ")
 	w.expect("cp -RL results/runs/latest-failed found && capsize repro found --allow-command", exitcode.Violation, "reproduced exactly")
 	w.expect("capsize why real --allow-command --budget 1ms --json >json", exitcode.Unknown, "no simulated run ended in time")

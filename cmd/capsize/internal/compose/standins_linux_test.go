@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/runtimes/imagename"
 	"github.com/capsize-dev/capsize/internal/testing/imagefacts"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
@@ -97,7 +96,7 @@ func TestTheIdiomsOfEntrypointsWorkInEveryRuntime(t *testing.T) {
 				t.Errorf("the log is:\n%s\nwant:\n%s", log, want)
 			}
 
-			run, err := harness.Open(store.Folder{Dir: dir})
+			run, err := harness.Open(dir)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -44,7 +44,7 @@ func TestOtherDiskFaultsNeedAVolumeOfTheMembersOwn(t *testing.T) {
 	testtier.Nightly(t)
 	w := newWorkspace(t, "testdata/shared-volume", "redis")
 	t.Parallel()
-	const run = "capsize run compose.yaml --allow-command --rate 30 --seed 1 --runtime virtual" + oneFault
+	const run = "capsize run compose.yaml --allow-command --rate 30 --seed 1 --runtime simulation" + oneFault
 	w.expect(run+"wipe:store-primary", exitcode.Unknown, "only unplug:all reaches it")
 	w.expect(run+"fill:store-primary", exitcode.Unknown, "only unplug:all reaches it")
 	w.expect(run+"flip:store-primary", exitcode.Usage, "only unplug:all reaches it")

@@ -9,7 +9,6 @@ import (
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/record"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
@@ -51,7 +50,7 @@ func runTrial(t *testing.T, c datastoretest.Trial, runtime string) {
 // failedOver reports whether more than one node was the leader during a run.
 func failedOver(t *testing.T, dir string) bool {
 	t.Helper()
-	run, err := harness.Open(store.Folder{Dir: dir})
+	run, err := harness.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ func TestAPythonProjectRunsFromAHomeDirectory(t *testing.T) {
 		`--call 'read=GET /{key}' --call 'write=PUT /{key} {value}' --speaks http `
 	const server = ` -- python3 {here}/kv.py`
 	u.expect(run+server, exitcode.Environment, "No module named 'installed'", "--show")
-	u.expect(". ~/venv/bin/activate; "+run+"--runtime virtual"+server, exitcode.Valid)
+	u.expect(". ~/venv/bin/activate; "+run+"--runtime simulation"+server, exitcode.Valid)
 	u.expect(". ~/venv/bin/activate; capsize init"+server, exitcode.Valid, "port 8080", "no public repository")
 	u.expect(". ~/venv/bin/activate; "+run+"--show ~/private"+server, exitcode.Environment, "AssertionError")
 }
@@ -41,7 +41,7 @@ func TestACommandBehavesAsUsualInDocker(t *testing.T) {
 	u := newUser(t, 61003)
 	u.expect("capsize --in-docker doctor", 0, "without seccomp", "✓ test your system", "✓ reproduce a bug", "✓ choose a datastore", "✓ sandbox")
 
-	u.expect("mkdir ~/out; capsize run raft/local-reads --runtime virtual --time-limit 3s --seed 1 --out ~/out/runs --in-docker",
+	u.expect("mkdir ~/out; capsize run raft/local-reads --runtime simulation --time-limit 3s --seed 1 --out ~/out/runs --in-docker",
 		exitcode.Violation, u.home+"/out/runs/", "capsize --in-docker why ")
 	u.expect(`find ~ ! -user "$(id -u)"`, 0, "^$")
 	u.expect("capsize check ~/out/runs/latest", exitcode.Violation)

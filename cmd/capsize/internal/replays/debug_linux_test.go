@@ -45,7 +45,7 @@ func recordTarget(target string) recorder {
 			nativetest.Need(testtier.System(u.T), "go")
 		}
 
-		const options = "--runtime virtual --nodes 3 --rate 100 --time-limit 6s --nemesis partition,kill,pause --interval 2s --fault-duration 1s"
+		const options = "--runtime simulation --nodes 3 --rate 100 --time-limit 6s --nemesis partition,kill,pause --interval 2s --fault-duration 1s"
 		cmd := u.command("run %s %s --seed %d", target, options, seed)
 		output, _ := cmd.CombinedOutput()
 		if exit := cmd.ProcessState.ExitCode(); exit == cli.ExitUsage || exit == cli.ExitEnvironment {

@@ -114,7 +114,7 @@ func (u user) search(arguments string) store.Folder {
 
 func (u user) searchFrom(seed uint64, arguments string) store.Folder {
 	u.Helper()
-	u.expect(u.command("run %s --runtime virtual --runs 400 --seed %d --fail-fast --jobs 1", arguments, seed), cli.ExitViolation)
+	u.expect(u.command("run %s --runtime simulation --runs 400 --seed %d --fail-fast --jobs 1", arguments, seed), cli.ExitViolation)
 	return u.resolve("latest-failed")
 }
 

@@ -249,7 +249,7 @@ func TestWhyOfAZip(t *testing.T) {
 func TestWhatCannotBeExplained(t *testing.T) {
 	testtier.Checkout(t, "../../../..")
 	u := newUser(t)
-	u.expect(u.command("run raft --runtime virtual --nodes 3 --rate 200 --time-limit 2s --nemesis none --seed 1"), cli.ExitValid)
+	u.expect(u.command("run raft --runtime simulation --nodes 3 --rate 200 --time-limit 2s --nemesis none --seed 1"), cli.ExitValid)
 	u.expect(u.command("why latest"), cli.ExitUsage, "has no violation")
 	u.expect(u.command("debug ../../../../results/gallery/redis"), cli.ExitUsage, "was not simulated")
 	u.expect(u.command("why ../../../../results/gallery/raft"), cli.ExitUsage, "found no anomalies")

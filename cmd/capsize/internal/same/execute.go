@@ -36,7 +36,7 @@ var simulations = map[string]string{
 }
 
 const (
-	simulationFlags = "--runtime virtual --time-limit 6s --rate 30 --interval 2s --fault-duration 1s"
+	simulationFlags = "--runtime simulation --time-limit 6s --rate 30 --interval 2s --fault-duration 1s"
 	simulatedSeeds  = 3
 )
 
@@ -177,7 +177,7 @@ func (e executor) simulate(run, commandLine string) error {
 	}
 	// Two builds that both fail to simulate would look identical.
 	folder := store.Folder{Dir: filepath.Join(e.dir, run, store.Latest)}
-	res, err := harness.ReadResults(folder)
+	res, err := harness.ReadResults(folder.Dir)
 	if err != nil || res.Ops.OK == 0 {
 		return fmt.Errorf("capsize %s recorded no successful operation:\n%s", commandLine, output)
 	}

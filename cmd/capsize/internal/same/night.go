@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 	"github.com/capsize-dev/capsize/internal/nightly/nights"
 	"github.com/capsize-dev/capsize/internal/report/seriesreport"
 )
@@ -18,10 +19,11 @@ const (
 // describeNight judges the last night of a directory again: as it was, and with other settings.
 func describeNight(out, path string) error {
 	folder := store.Folder{Dir: filepath.Dir(path)}
-	var stored nights.State
-	if err := folder.ReadJSON(nightFile, &stored); err != nil {
+	last, err := nightdir.ReadNight(folder.Dir)
+	if err != nil {
 		return err
 	}
+	stored := last.State
 
 	strict := stored
 	strict.Accepted = nil

@@ -46,7 +46,7 @@ func (s subject) describe(out string) error {
 // describeRun describes a run's directory: checked again, and with the results that it has stored.
 func describeRun(out, path string) error {
 	folder := store.Folder{Dir: filepath.Dir(path)}
-	rec, err := harness.Open(folder)
+	rec, err := harness.Open(folder.Dir)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func describeRun(out, path string) error {
 	}
 
 	files := outputs{}
-	if stored, err := harness.ReadResults(folder); err != nil { // as for the results of the earliest releases
+	if stored, err := harness.ReadResults(folder.Dir); err != nil { // as for the results of the earliest releases
 		files.addf("error", "%v", err)
 	} else {
 		stored.Recorded = &rec

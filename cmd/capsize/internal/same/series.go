@@ -29,7 +29,7 @@ func runsIn(dir string) []store.Folder {
 func describeSeries(out, dir string) error {
 	var runs []figure.Input
 	for _, folder := range runsIn(dir) {
-		res, err := harness.ReadResults(folder)
+		res, err := harness.ReadResults(folder.Dir)
 		if errors.Is(err, harness.ErrOtherResults) {
 			continue
 		}

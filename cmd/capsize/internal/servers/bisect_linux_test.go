@@ -20,7 +20,7 @@ const relayDir = root + "/targets/program/examples/relay"
 const generatedPlan = `target: relay
 build: cp main.go.in main.go
 run: go run . {name}
-runtime: virtual
+runtime: simulation
 speaks: http
 calls: {read: "GET /{key}", write: "PUT /{key} {value}"}
 empty_if: 404

@@ -40,7 +40,7 @@ func TestAServerThatListensElsewhereIsReportedAtOnce(t *testing.T) {
 	for _, c := range []struct{ args, says, advice string }{
 		{"--port 7400 -- go run .", "127.0.0.1:7400", "listen on 0.0.0.0:7400"},
 		{"-- go run . -listen :7400", "7400", "set --port 7400"},
-		{"--runtime virtual -- go run . -listen :7400", "7400", "set --port 7400"},
+		{"--runtime simulation -- go run . -listen :7400", "7400", "set --port 7400"},
 	} {
 		if said := p.typed(run+c.args, 4, c.says, c.advice); strings.Contains(said, "ready in time") {
 			t.Errorf("%s waited for the timeout:\n%s", c.args, said)

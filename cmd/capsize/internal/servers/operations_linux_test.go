@@ -7,7 +7,6 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/runtimes/native/nativetest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -47,9 +46,9 @@ func TestAnUpgradeBetweenRevisionsIsRepeatedExactly(t *testing.T) {
 	p := newJournal(t)
 	const commit = "git commit -qam next; "
 	p.typed("git init -q; git add .; "+commit+`sed -i 's/= "decimal"/= "hex"/' main.go`, 0)
-	p.typed(briefly+"capsize run --speaks http -w set --runtime virtual --nemesis kill --upgrade-from HEAD -- go run . {name}", 1)
+	p.typed(briefly+"capsize run --speaks http -w set --runtime simulation --nemesis kill --upgrade-from HEAD -- go run . {name}", 1)
 
-	res, err := harness.ReadResults(store.Folder{Dir: filepath.Join(p.dir, "results/runs/latest")})
+	res, err := harness.ReadResults(filepath.Join(p.dir, "results/runs/latest"))
 	if err != nil || len(res.Upgrades) != 3 || res.Upgrades[0].AtMS == nil || res.Upgrades[0].To != "the working tree" {
 		t.Fatalf("the upgrades are %+v: %v", res.Upgrades, err)
 	}

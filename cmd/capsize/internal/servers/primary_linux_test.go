@@ -63,7 +63,7 @@ const (
 	seededRun = "capsize run --allow-command --seed 1 --time-limit 2s --rate 100 "
 	ownTLS    = "--tls ca=certs/cert.pem --tls cert=certs/cert.pem --tls key=certs/key.pem "
 	// sameHistories simulates a plan twice.
-	sameHistories = "for out in a b; do " + seededRun + "--runtime virtual --nemesis partition,pause --time-limit 12s --out $out || exit; done; " +
+	sameHistories = "for out in a b; do " + seededRun + "--runtime simulation --nemesis partition,pause --time-limit 12s --out $out || exit; done; " +
 		"cmp a/latest/history.jsonl b/latest/history.jsonl"
 )
 
@@ -81,7 +81,7 @@ func TestALeaderOnlyGRPCServerWithALoginAndTLS(t *testing.T) {
 	p.write("contract.txt", said)
 	p.typed("grep -r token-from results a contract.txt", 1)
 
-	const simulated = seededRun + "--runtime virtual --start-timeout 3s "
+	const simulated = seededRun + "--runtime simulation --start-timeout 3s "
 	p.typed(simulated+"--tls ca=other/cert.pem", 4, "unknown authority", "that the CA in --tls has issued")
 	p.typed(simulated+ownTLS+"--elsewhere-if follower --start-timeout 3s", 4, "FailedPrecondition: not leader")
 	p.typed(simulated+ownTLS+`--call 'write=GRPC /etcdserverpb.KV/Pot {"key": "{key}{value}"}'`, 2, `did you mean "Put"`)
@@ -89,13 +89,13 @@ func TestALeaderOnlyGRPCServerWithALoginAndTLS(t *testing.T) {
 
 func TestFaultsAreSizedByTheMeasuredFailover(t *testing.T) {
 	t.Parallel()
-	p := primaryProject(t, "-takeover 6s", primaryCalls+"runtime: virtual\nnemesis: partition:n1\nrate: 30\nseed: 1")
+	p := primaryProject(t, "-takeover 6s", primaryCalls+"runtime: simulation\nnemesis: partition:n1\nrate: 30\nseed: 1")
 
 	p.typed("capsize run --allow-command --failover 2s", 0, "VALID", "No failover was tested")
 	p.typed("capsize run --allow-command --out sized", 1, "the faults are sized as with failover: 8s")
 	p.typed("grep -h failover: sized/*/repro.yaml; ls sized | grep -c primary", 0, "failover: 8s", "1")
 
-	p = primaryProject(t, "", primaryCalls+"runtime: virtual\nnemesis: none")
+	p = primaryProject(t, "", primaryCalls+"runtime: simulation\nnemesis: none")
 	p.typed("capsize run --allow-command --nemesis partition --rate 30 --seed 1", 0, "did not fail over within 40 s")
 }
 
@@ -106,10 +106,10 @@ func TestAGoClientWorksInSimulation(t *testing.T) {
 	p.typed(seededRun+"--nemesis none", 0, "VALID")
 	p.typed(sameHistories, 0, "VALID")
 	p.typed("cat a/latest/nodes/n2/client.log", 0, "a client of n2:8080 has started")
-	p.typed(seededRun+"--runtime virtual --nemesis kill:n3 --time-limit 12s", 0, "VALID")
+	p.typed(seededRun+"--runtime simulation --nemesis kill:n3 --time-limit 12s", 0, "VALID")
 
 	p = primaryProject(t, "-takeover 1s", client)
-	p.typed(seededRun+"--runtime virtual --nemesis partition:n1 --time-limit 12s --op-timeout 500ms", 1, "VIOLATION")
+	p.typed(seededRun+"--runtime simulation --nemesis partition:n1 --time-limit 12s --op-timeout 500ms", 1, "VIOLATION")
 }
 
 func TestTheBuiltInClientsUseTLS(t *testing.T) {

@@ -118,7 +118,7 @@ func TestAdviceAfterTheStartTimeout(t *testing.T) {
 	t.Parallel()
 	p := newProject(t)
 	const (
-		run       = "capsize run --runtime virtual --seed 1 --speaks http --start-timeout 1s "
+		run       = "capsize run --runtime simulation --seed 1 --speaks http --start-timeout 1s "
 		templates = "--call 'read=GET /registers/{key}' --call 'write=PUT /registers/{key} {value}'"
 	)
 	for line, says := range map[string][]string{
@@ -175,8 +175,8 @@ func TestComparisonForAUse(t *testing.T) {
 
 func (p project) logWritesBeforeTheFault() {
 	folder := store.Folder{Dir: filepath.Join(p.dir, store.DefaultOut, "latest")}
-	rec, err := harness.Open(folder)
-	res, failed := harness.ReadResults(folder)
+	rec, err := harness.Open(folder.Dir)
+	res, failed := harness.ReadResults(folder.Dir)
 	if err != nil || failed != nil {
 		p.Fatal(err, failed)
 	}

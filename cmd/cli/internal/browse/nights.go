@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"time"
 
@@ -28,7 +27,7 @@ func (s *Results) readNightFiles(dir string) (last nights.Night, history []night
 		return last, nil, nil, err
 	}
 	folder := store.Folder{Dir: s.pathOf(dir)}
-	if err := folder.ReadJSON(nightdir.NightFile, &last); err != nil {
+	if last, err = nightdir.ReadNight(folder.Dir); err != nil {
 		return last, nil, nil, err
 	}
 	if verdicts, err = nightdir.ReadVerdicts(folder.Dir); err != nil {
@@ -120,9 +119,6 @@ type tally struct {
 	targets, faults  map[string]bool
 }
 
-// faultWord matches each fault in the nemesis of a test.
-var faultWord = regexp.MustCompile(`(?:^|[,+] ?)([a-z]{3,})`)
-
 func (t *tally) add(r nights.Run) {
 	if t.targets == nil {
 		t.targets, t.faults = map[string]bool{}, map[string]bool{}
@@ -130,11 +126,6 @@ func (t *tally) add(r nights.Run) {
 	t.targets[r.Target] = true
 	for _, name := range r.Injected.List() {
 		t.faults[faultname.Kind(name)] = true
-	}
-	if r.Injected == "" { // earlier releases did not record it
-		for _, found := range faultWord.FindAllStringSubmatch(r.Faults, -1) {
-			t.faults[found[1]] = true
-		}
 	}
 
 	count := max(r.Runs, 1)

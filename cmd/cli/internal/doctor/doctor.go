@@ -24,7 +24,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/targets/containers"
 	"github.com/capsize-dev/capsize/targets/nodes"
 	"github.com/capsize-dev/capsize/targets/program"
@@ -35,7 +34,7 @@ type Check string
 
 // The checks on which a [Use] depends.
 const (
-	virtual    Check = runtimename.Simulation
+	virtual    Check = harness.VirtualRuntime
 	goServers  Check = "go servers"
 	anyServer  Check = "any server"
 	namespaces Check = "namespaces"

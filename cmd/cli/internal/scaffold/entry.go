@@ -8,7 +8,6 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
-	"github.com/capsize-dev/capsize/internal/text/runtimename"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
@@ -28,9 +27,6 @@ func readable(key string, value any) any {
 		if again, _ := plans.ParseCommand(command.String()); slices.Equal(again, shell.JoinPlaceholders(command)) {
 			return command.String()
 		}
-	}
-	if runtime, isText := value.(string); isText && key == "runtime" {
-		return runtimename.Shown(runtime)
 	}
 	if files, isList := value.([]string); isList && key == "compose" && len(files) == 1 {
 		return files[0]

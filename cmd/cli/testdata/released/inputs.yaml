@@ -6,7 +6,7 @@
 #   prints   patterns that today's output must match, so that the exit code has the right cause
 
 # Stored plans
-- {release: 5fc474b, exit: 0, dir: f596ec7/plans, run: capsize run raft.yaml --runtime virtual --seed 1}
+- {release: 5fc474b, exit: 0, dir: f596ec7/plans, run: capsize run raft.yaml --runtime simulation --seed 1}
 - {release: 5fc474b, exit: 0, dir: 81f3e23/plans, run: capsize run swarm.yaml --rate 30 --seed 1}
 - {release: 5fc474b, exit: 1, dir: 5fc474b/plans, run: capsize nightly accept.yaml --runs 4 --jobs 1, prints: [Accepted in lww]}
 - {release: e81fa8e, exit: 0, dir: e81fa8e/plans, run: capsize run paced.yaml}
@@ -14,34 +14,34 @@
 
 # Applications
 - {release: 5fc474b, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [acknowledged writes were lost],
-   run: capsize run memory.compose.yaml --runtime virtual --seed 1}
+   run: capsize run memory.compose.yaml --runtime simulation --seed 1}
 - {release: e81fa8e, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [home survives db],
-   run: capsize run home.yaml --runtime virtual --seed 1}
+   run: capsize run home.yaml --runtime simulation --seed 1}
 - {release: e81fa8e, exit: 0, dir: e81fa8e/project, images: [redis], prints: ["with home=GET /"],
-   run: "capsize run capsize.yaml --nemesis kill:db --rate 5 --time-limit 10s --runtime virtual --seed 1"}
+   run: "capsize run capsize.yaml --nemesis kill:db --rate 5 --time-limit 10s --runtime simulation --seed 1"}
 - {release: e81fa8e, exit: 1, dir: e81fa8e/project, images: [redis], prints: [orders are stored twice],
-   run: "capsize run trusted.yaml --nemesis pause:db --time-limit 15s --runtime virtual --seed 1"}
+   run: "capsize run trusted.yaml --nemesis pause:db --time-limit 15s --runtime simulation --seed 1"}
 
 # Time limits that are too short for the standard faults
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis],
-   run: capsize run settings.yaml --runtime virtual --seed 1}
+   run: capsize run settings.yaml --runtime simulation --seed 1}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis],
-   run: capsize run replicas.compose.yaml --time-limit 15s --runtime virtual --seed 1}
+   run: capsize run replicas.compose.yaml --time-limit 15s --runtime simulation --seed 1}
 
 # Compose keys that are not honoured
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: ['tty \(cache\)'],
-   run: capsize run tty.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime virtual}
+   run: capsize run tty.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime simulation}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: ['tty \(cache\)'],
    run: capsize run tty.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime native}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: [cpu_quota, cpu_shares, cpuset, dns, tmpfs, sysctls],
-   run: capsize run engine-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime virtual}
+   run: capsize run engine-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime simulation}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: [without its cpuset],
    run: capsize run engine-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime containers}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: [mac_address, post_start with privileged],
-   run: capsize run other-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime virtual}
+   run: capsize run other-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime simulation}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: [mac_address, post_start with privileged],
    run: capsize run other-keys.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime containers}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: ['platform \(cache\)'],
-   run: docker save capsize-standin/redis -o redis.tar; capsize run platform.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime virtual}
+   run: docker save capsize-standin/redis -o redis.tar; capsize run platform.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime simulation}
 - {release: 5fc474b, exit: 0, dir: 5fc474b/inputs, images: [redis], prints: [without its platform],
    run: docker save capsize-standin/redis -o redis.tar; capsize run platform.compose.yaml --nemesis none --time-limit 2s --seed 1 --runtime containers}

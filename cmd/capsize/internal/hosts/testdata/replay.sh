@@ -7,7 +7,7 @@ home=root/home/someone-else
 mkdir -p root/{bin,proc,sys,dev,tmp,mnt,go/bin,go/pkg/tool} $home
 
 # The machine has neither a registry nor a module proxy, so it gets the cache.
-GOCACHE=$(go env GOCACHE) XDG_CACHE_HOME=$PWD/$home/.cache capsize run "$@" --runtime virtual --out runs || [ $? = 6 ]
+GOCACHE=$(go env GOCACHE) XDG_CACHE_HOME=$PWD/$home/.cache capsize run "$@" --runtime simulation --out runs || [ $? = 6 ]
 cp -RL runs/latest $home/run
 cp -L "$(command -v capsize)" "$(command -v busybox)" root/bin
 goroot=$(go env GOROOT)

@@ -1,6 +1,6 @@
 # The pause begins before the first stale read, but followers serve stale reads without it too.
 target: raft/local-reads
-runtime: virtual
+runtime: simulation
 nodes: 3
 rate: 400
 keys: 2

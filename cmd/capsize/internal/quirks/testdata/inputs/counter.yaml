@@ -1,6 +1,6 @@
 run: "{here}/counter split"
 show: ["{here}"]
-runtime: virtual
+runtime: simulation
 seed: 1
 build: cc -O1 -pthread -o counter counter.c
 speaks: http

@@ -1,6 +1,6 @@
 run: node {here}/garbled.js
 show: ["{here}"]
-runtime: virtual
+runtime: simulation
 seed: 1
 rate: 40
 time_limit: 7s

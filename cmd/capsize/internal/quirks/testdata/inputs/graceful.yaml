@@ -1,6 +1,6 @@
 run: python3 {here}/graceful.py
 show: ["{here}"]
-runtime: virtual
+runtime: simulation
 seed: 1
 speaks: http
 rate: 40

@@ -2,7 +2,7 @@
 run: go run ./testdata/cache/server {name} -brittle
 env: [FIXED=1]
 speaks: http
-runtime: virtual
+runtime: simulation
 workload: register
 without: cas
 nodes: 2

@@ -1,7 +1,7 @@
 # The same test as TestPartition, with one process for each node.
 run: go run ./testdata/cache/server {name}
 speaks: http
-runtime: virtual
+runtime: simulation
 workload: register
 without: cas
 nodes: 3

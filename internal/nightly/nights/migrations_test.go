@@ -1,9 +1,13 @@
 package nights
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 )
@@ -48,7 +52,7 @@ func TestAKnownFailureStaysKnownWhenItsWordingChanges(t *testing.T) {
 		runs = append(runs, r)
 	}
 
-	n := Judge(State{Name: "2"}, runs)
+	n := judge(State{Name: "2"}, runs)
 	if len(n.New) != 0 || len(n.Known) != 2 || n.Exit != 0 {
 		t.Errorf("%s Exit code %d; expected 2 known failures and exit code 0", n.Headline, n.Exit)
 	}
@@ -58,5 +62,53 @@ func TestEarlierPrefixesAreDropped(t *testing.T) {
 	runs := readEarlierHistory(t)
 	if runs[2].What != "no call was made" || runs[3].What != "db has no disk" {
 		t.Errorf("the reasons are %q and %q", runs[2].What, runs[3].What)
+	}
+}
+
+func TestAMigratedLineKeepsItsOriginAndDoesNotChangeAgain(t *testing.T) {
+	runs := readEarlierHistory(t)
+	path := filepath.Join(t.TempDir(), "history.jsonl")
+	if err := Write(path, runs); err != nil {
+		t.Fatal(err)
+	}
+	again, err := Read(path)
+	if err != nil || !reflect.DeepEqual(again, runs) || again[0].Format != withoutIdentities {
+		t.Errorf("got %+v and %v, want %+v", again, err, runs)
+	}
+}
+
+func TestFormerIdentitiesFollowFromTheFindings(t *testing.T) {
+	for want, event := range map[Identity]harness.Event{
+		"":                        {Kind: harness.NodeCrashed, Text: "exit code 1", Log: "FATAL no leader"},
+		"crash (INFO closing)":    {Kind: harness.NodeCrashed, Text: "exit code 1", Log: "FATAL no log\nINFO closing"},
+		"crash (died of SIGABRT)": {Kind: harness.ChildCrashed, Text: "died of SIGABRT", Log: "FATAL no log"},
+	} {
+		event.Node = "n1"
+		event.At = time.Second
+		res := harness.Judge(t.Context(), harness.Recorded{Events: []harness.Event{event}}, nil, harness.Budget{})
+		if got := formerIdentity(res.Findings[0]); got != want {
+			t.Errorf("%+v: got %q, want %q", event, got, want)
+		}
+	}
+}
+
+func TestAnEarlierNightGetsIdentitiesAndTodaysCommands(t *testing.T) {
+	var stored StoredNight
+	const text = `{"new": [{"target": "db", "anomaly": "crash", "command": "capsize run db --runtime virtual"}],
+		"groups": [{"target": "db", "anomalies": ["crash (no log)"]}, {"target": "db", "anomalies": ["lost write"]}],
+		"undecided": [{"runs": 2, "cells": ["db --duration 1s"]}]}`
+	if err := json.Unmarshal([]byte(text), &stored); err != nil {
+		t.Fatal(err)
+	}
+
+	n := stored.Migrate()
+	if f := n.New[0]; !f.New || f.Identity != "crash" || f.Command != "capsize run db --runtime simulation" {
+		t.Errorf("the failure is %+v", f)
+	}
+	if !slices.Contains(n.Groups[0].Anomalies, "crash") || slices.Contains(n.Groups[1].Anomalies, "crash") {
+		t.Errorf("the groups are %+v", n.Groups)
+	}
+	if len(n.Excused) != 1 || n.Excused[0].Cells[0] != "db --fault-duration 1s" {
+		t.Errorf("the excused runs are %+v", n.Excused)
 	}
 }

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +21,7 @@ func earlierRun(t *testing.T, fields string, files ...string) Recorded {
 			t.Fatal(err)
 		}
 	}
-	rec, err := Open(folder)
+	rec, err := Open(folder.Dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func TestAnExplanationOfAnEarlierRunEndsBeforeTheFaults(t *testing.T) {
 		if err := folder.WriteJSON(store.ResultsFile, earlier); err != nil {
 			t.Fatal(err)
 		}
-		if res, err := ReadResults(folder); err != nil || res.Findings[0].Explanation != want {
+		if res, err := ReadResults(folder.Dir); err != nil || res.Findings[0].Explanation != want {
 			t.Errorf("%q is read as %q, %v", stored, res.Findings[0].Explanation, err)
 		}
 	}
@@ -122,5 +123,63 @@ func TestEarlierErrorsGetTheirKind(t *testing.T) {
 		if got := Judge(t.Context(), earlierRun(t, fields), nil, Budget{}).ErrorKind; got != want {
 			t.Errorf("%s: kind %q, want %q", fields, got, want)
 		}
+	}
+}
+
+func TestAnEarlierRunGetsTodaysNames(t *testing.T) {
+	info := earlierRun(t, `, "runtime": "virtual", "repro": "capsize run db --duration 1s --runtime virtual"`).Info
+	if info.Runtime != VirtualRuntime || info.Repro != "capsize run db --fault-duration 1s --runtime simulation" {
+		t.Errorf("the runtime is %s, and the command is %s", info.Runtime, info.Repro)
+	}
+	if info.FromGoTest() || !earlierRun(t, `, "repro": "go test ./kv -capsize.seed=7"`).Info.FromGoTest() {
+		t.Error("the command does not decide whether a Go test has created the run")
+	}
+}
+
+// resultsIn returns the results of a run in which n1 was partitioned, and responded to a read after half a second.
+func resultsIn(t *testing.T, fields string) Results {
+	t.Helper()
+	folder := store.Folder{Dir: t.TempDir()}
+	for name, text := range map[string]string{
+		store.RunFile: `{"schema": "capsize.run/1", "nodes": ["n1", "n2"], "concurrency": 2, "load_end_ns": 4000000000}`,
+		store.HistoryFile: `{"i":0,"t":1000000000,"p":0,"node":"n1","type":"invoke","f":"read"}
+{"i":1,"t":1500000000,"p":0,"node":"n1","type":"ok","f":"read"}
+`,
+		store.FaultsFile: `{"id":0,"fault":"partition","state":"healed","nodes":["n1"],"took_effect":true,` +
+			`"began_ns":1000000000,"start_ns":1000000000,"heal_ns":3000000000,"end_ns":3000000000}` + "\n",
+		store.ResultsFile: `{"schema": "capsize.results/3", ` + fields + `}`,
+	} {
+		if err := folder.WriteFile(name, []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	res, err := ReadResults(folder.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res
+}
+
+func TestEarlierResultsGetTheirSlowResponsesAndKeepTheRest(t *testing.T) {
+	const faults = `"faults": [{"id": 0, "fault": "partition", "served": {"stopped_ms": 123}}], "long_outage": {"fault": 0}`
+	res := resultsIn(t, faults)
+	if got := res.Faults[0].Served; got.SlowReads.Hit == nil || *got.SlowReads.Hit != 1 || *got.StoppedMS != 123 {
+		t.Errorf("got %+v", got)
+	}
+	if res.LongOutage.LengthMS != 123 {
+		t.Errorf("the outage is %+v", res.LongOutage)
+	}
+
+	// A file of this release is not measured again, which would read the whole history.
+	if got := resultsIn(t, fmt.Sprintf(`%s, "revision": %d`, faults, len(resultsMigrations))); got.Faults[0].Served.SlowReads.Hit != nil {
+		t.Errorf("got %+v", got.Faults[0].Served)
+	}
+}
+
+func TestAnEarlierExcuseWithoutAMarkWasAWipe(t *testing.T) {
+	res := resultsIn(t, `"promises": ["durable"], "findings": [
+		{"guarantee": "durable"}, {"guarantee": "durable", "promised": true}, {"guarantee": "linearizable"}]`)
+	if f := res.Findings; !f[0].Erased || f[1].Erased || f[2].Erased {
+		t.Errorf("the findings are %+v", f)
 	}
 }

@@ -9,28 +9,6 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 )
 
-// runFormat is the [Run].Format of this release.
-const runFormat = "capsize.nightly-run/2"
-
-// release says what the release that wrote a line has recorded.
-type release int
-
-const (
-	withoutIdentities release = iota
-	withoutSymptoms           // and with other identities for some crashes
-	thisRelease
-)
-
-func (r *Run) release() release {
-	switch {
-	case r.Observed == nil:
-		return withoutIdentities
-	case r.Format == "":
-		return withoutSymptoms
-	}
-	return thisRelease
-}
-
 // shows reports whether a run has an outcome in any form: by itself, as a symptom, or under the name that an earlier release gave it.
 func (r *Run) shows(id Identity) bool {
 	isNamed := func(o Observation) bool { return o.Identity == id || o.wasCalled(id) || o.Anomaly == string(id) }
@@ -42,51 +20,52 @@ func (o Observation) wasCalled(id Identity) bool {
 	return o.Formerly != "" && (id == o.Formerly || o.Identity.describes(Observation{Identity: id}))
 }
 
-// earlierRecords has what earlier releases have recorded, by target and name.
+// provisionalRecords has the outcomes of the lines with an earlier [Run].Format, by target and name.
 //
-// They recorded less than an identity: a crash by another line or without its place, or only the worst anomaly, or no cause. Such a record
-// stands for the identities that match it in the first night in which any do. So an upgrade does not make old failures new, and an old
-// record does not hide new ones for good.
-type earlierRecords map[recordKey]*earlierRecord
+// Such a line has less than an identity: a crash by another line or without its place, or only the worst anomaly, or no
+// cause. No migration can add what was never recorded. The record therefore stands for the identities that match it in
+// the first night in which any do. So an upgrade does not make old failures new, and an old record does not hide new
+// ones for good.
+type provisionalRecords map[recordKey]*provisionalRecord
 
 type recordKey struct {
 	outcomeKey
-	release release
+	format string
 }
 
-type earlierRecord struct {
+type provisionalRecord struct {
 	night    string // the first that has it
 	resolved string // the night in which it got its identities; "" until then
 }
 
-func (all earlierRecords) add(r *Run) {
+func (all provisionalRecords) add(r *Run) {
 	var names []string
 	switch {
-	case r.release() == thisRelease:
-	case r.release() == withoutSymptoms:
+	case r.Format == runFormat:
+	case r.Format == withoutSymptoms:
 		for _, o := range r.Observations() {
 			names = append(names, string(o.Identity))
 		}
 	case r.Verdict == harness.Unknown:
 		names = []string{string(identityOf(inconclusive, r.Cause))}
 	default:
-		names = r.earlierNames()
+		names = r.anomalyNames()
 	}
 	for _, name := range names {
-		if key := (recordKey{outcomeKey{r.Target, Identity(name)}, r.release()}); all[key] == nil {
-			all[key] = &earlierRecord{night: r.Night}
+		if key := (recordKey{outcomeKey{r.Target, Identity(name)}, r.Format}); all[key] == nil {
+			all[key] = &provisionalRecord{night: r.Night}
 		}
 	}
 }
 
 // forget drops the records of an outcome that has been fixed.
-func (all earlierRecords) forget(fixed outcomeKey) {
-	maps.DeleteFunc(all, func(key recordKey, _ *earlierRecord) bool { return key.outcomeKey == fixed })
+func (all provisionalRecords) forget(fixed outcomeKey) {
+	maps.DeleteFunc(all, func(key recordKey, _ *provisionalRecord) bool { return key.outcomeKey == fixed })
 }
 
 // resolve returns the night of the record that stands for an outcome of a run, or else the run's own night.
-func (all earlierRecords) resolve(r *Run, o Observation) (night string) {
-	if len(all) == 0 || r.release() == withoutIdentities {
+func (all provisionalRecords) resolve(r *Run, o Observation) (night string) {
+	if len(all) == 0 || r.Format == withoutIdentities {
 		return r.Night
 	}
 	night = r.Night
@@ -107,10 +86,10 @@ func (all earlierRecords) resolve(r *Run, o Observation) (night string) {
 }
 
 // claim returns the night from which a release had recorded all of some names, or "" if it had not, or if an earlier night has claimed one.
-func (all earlierRecords) claim(r *Run, by release, names []string) (night string) {
-	var matching []*earlierRecord
+func (all provisionalRecords) claim(r *Run, format string, names []string) (night string) {
+	var matching []*provisionalRecord
 	for _, name := range names {
-		record := all[recordKey{outcomeKey{r.Target, Identity(name)}, by}]
+		record := all[recordKey{outcomeKey{r.Target, Identity(name)}, format}]
 		if record == nil || record.resolved != "" && record.resolved != r.Night {
 			return ""
 		}
@@ -130,14 +109,14 @@ func (r *Run) earlierForms(o Observation) [][]string {
 		return [][]string{{string(identityOf(inconclusive, r.Cause))}, {inconclusive}}
 	case o.isCrash():
 		isOther := func(name string) bool { return !strings.HasPrefix(name, o.Anomaly+" (") }
-		return [][]string{slices.DeleteFunc(r.earlierNames(), isOther), {o.Anomaly}}
+		return [][]string{slices.DeleteFunc(r.anomalyNames(), isOther), {o.Anomaly}}
 	}
 	// It may be a consequence of the run's worst failure that those releases did not report.
-	return [][]string{r.earlierNames()[:1], {r.Failure.Anomaly}}
+	return [][]string{r.anomalyNames()[:1], {r.Failure.Anomaly}}
 }
 
-// earlierNames returns the names that earlier releases gave the anomalies of a run, the worst first. There is at least one.
-func (r *Run) earlierNames() []string {
+// anomalyNames returns the names of the anomalies of a run, the worst first. There is at least one.
+func (r *Run) anomalyNames() []string {
 	if r.Anomalies == "" {
 		return []string{r.Failure.Anomaly}
 	}
