@@ -95,7 +95,7 @@ func answered(pairs []history.Pair) []history.Pair {
 func understood(t *testing.T, model string, pairs []history.Pair) (history.History, consistency.Verdict) {
 	t.Helper()
 	var text bytes.Buffer
-	if err := history.WriteJSONL(&text, history.History{Pairs: pairs}); err != nil {
+	if err := history.Write(&text, history.History{Pairs: pairs}, history.FormatJSONL); err != nil {
 		t.Fatal(err)
 	}
 	h, _, err := history.Read(&text, "h", history.ReadOptions{})

@@ -19,7 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/checkers/linearizable"
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 var update = flag.Bool("update", false, "write the verdicts of the museum anew")
@@ -33,7 +32,6 @@ var update = flag.Bool("update", false, "write the verdicts of the museum anew")
 //	0 invoke cas @x [1 2] final
 //	0 fail cas @x unmet : the value was not 1
 func TestMuseum(t *testing.T) {
-	testtier.Checkout(t, "..")
 	files, err := filepath.Glob("testdata/*.txtar")
 	if err != nil || len(files) < 60 {
 		t.Fatalf("the museum has %d histories (%v)", len(files), err)

@@ -13,12 +13,10 @@ import (
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/report/runreport"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestPictures draws the transactions of the museum: only where each missed what the other wrote, the picture says so.
 func TestPictures(t *testing.T) {
-	testtier.Checkout(t, "..")
 	files, err := filepath.Glob("testdata/*txn-*.txtar")
 	if err != nil {
 		t.Fatal(err)

@@ -11,13 +11,11 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/history"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
 // TestWitnessesStandAlone: the operations that prove a violation of the museum are invalid again after they were
 // exported on their own and read back.
 func TestWitnessesStandAlone(t *testing.T) {
-	testtier.Checkout(t, "..")
 	files, err := filepath.Glob("testdata/*.txtar")
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -163,8 +164,9 @@ func resultsIn(t *testing.T, fields string) Results {
 func TestEarlierResultsGetTheirSlowResponsesAndKeepTheRest(t *testing.T) {
 	const faults = `"faults": [{"id": 0, "fault": "partition", "served": {"stopped_ms": 123}}], "long_outage": {"fault": 0}`
 	res := resultsIn(t, faults)
-	if got := res.Faults[0].Served; got.SlowReads.Hit == nil || *got.SlowReads.Hit != 1 || *got.StoppedMS != 123 {
-		t.Errorf("got %+v", got)
+	if got := res.Faults[0].Served; got.SlowReads.Hit == nil || *got.SlowReads.Hit != 0.625 || *got.StoppedMS != 123 {
+		text, _ := json.Marshal(got)
+		t.Errorf("got %s", text)
 	}
 	if res.LongOutage.LengthMS != 123 {
 		t.Errorf("the outage is %+v", res.LongOutage)

@@ -124,7 +124,9 @@ func (m *Monitor) violates(ctx context.Context, rec Recorded, keys map[string]bo
 	}
 	recent := func(h history.History) history.History { return only(h, keys) }
 
-	for _, ctx := range []context.Context{consistency.WithVerdictOnly(ctx), ctx} {
+	quick := consistency.CheckOptionsOf(ctx)
+	quick.VerdictOnly = true
+	for _, ctx := range []context.Context{quick.With(ctx), ctx} {
 		preview := judge.JudgePrefix(ctx, rec.facts(), m.test.Workload.Checker, budget, recent)
 		if preview.HasAnomaly && !preview.MayBeTolerated {
 			m.found.Store(true)

@@ -25,13 +25,8 @@ func Exactly(strikes []history.Strike) []Line {
 
 // Recorded returns the schedule of a recorded run in a form that survives another machine's speed. A strike that came
 // within a second of a change of leader, or of the start or end of another fault, waits for that event. A fault that hit
-// one node, which led, hits the leader again, whoever that is then.
-func Recorded(kinds []Kind, strikes []history.Strike, events []harness.Event) []Line {
-	return RecordedWithRoles(kinds, nil, strikes, events)
-}
-
-// RecordedWithRoles is [Recorded] for a cluster with roles, each of which may have its own leader.
-func RecordedWithRoles(kinds []Kind, roles harness.Roles, strikes []history.Strike, events []harness.Event) []Line {
+// one node, which led, hits the leader again, whoever that is then. Each role may have its own leader.
+func Recorded(kinds []Kind, roles harness.Roles, strikes []history.Strike, events []harness.Event) []Line {
 	kinds = WithRoles(kinds, roles)
 	lines := Exactly(strikes)
 	for i, s := range strikes {

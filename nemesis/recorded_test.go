@@ -38,14 +38,14 @@ func TestWhatIsRecordedIsTiedToEvents(t *testing.T) {
 		{"pause:n2", "490ms after kill:leader starts"}, {"slow:leader:50ms", "300ms after leader changes"},
 		{"slow:leader:50ms", "0s after partition:one ends"}, {"kill:minority", "490ms after partition:leader ends"},
 	}
-	for i, line := range nemesis.Recorded(nemesis.All(), strikes, events) {
+	for i, line := range nemesis.Recorded(nemesis.All(), nil, strikes, events) {
 		if line.Fault != want[i].fault || line.When != want[i].when || line.At != strikes[i].PlannedAt {
 			t.Errorf("strike %d: %+v, expected %+v", i, line, want[i])
 		}
 	}
 	// of two changes of leader, the first would count
 	events = append(events, harness.Event{At: 3100 * ms, Kind: harness.NodeLeads, Node: "n3"})
-	if line := nemesis.Recorded(nemesis.All(), strikes, events)[5]; line.When != "" {
+	if line := nemesis.Recorded(nemesis.All(), nil, strikes, events)[5]; line.When != "" {
 		t.Errorf("tied to the wrong change of leader: %+v", line)
 	}
 }

@@ -216,7 +216,7 @@ func TestARecordedFaultHitsTheLeaderOfTheSameRole(t *testing.T) {
 		{"kill:db2", "db2", "kill:db2"},
 	} {
 		s := history.Strike{Fault: c.fault, Nodes: []string{c.node}, State: history.Healed, Began: time.Minute, Start: time.Minute}
-		if got := nemesis.RecordedWithRoles(nemesis.All(), roles, []history.Strike{s}, events)[0].Fault; got != c.want {
+		if got := nemesis.Recorded(nemesis.All(), roles, []history.Strike{s}, events)[0].Fault; got != c.want {
 			t.Errorf("%s on %s is recorded as %s, want %s", c.fault, c.node, got, c.want)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -166,37 +165,4 @@ func readWritten(kinds []Kind, data []byte, name string) ([][]harness.Strike, er
 	}
 	schedule, err := ScheduleOf(kinds, lines)
 	return schedule, yamlfile.Locate(name, list, err)
-}
-
-// WriteSchedule writes a schedule as [ReadSchedule] reads it, with one line of YAML for each strike.
-func WriteSchedule(w io.Writer, schedule [][]harness.Strike) error {
-	var out bytes.Buffer
-	for lane, strikes := range schedule {
-		for _, s := range strikes {
-			fmt.Fprintf(&out, "- {at: %v, for: %v, fault: %s", s.At, s.For, strconv.Quote(s.Fault.Name()))
-			if s.When != (harness.Trigger{}) {
-				fmt.Fprintf(&out, ", when: %s", strconv.Quote(s.When.String()))
-			}
-			if s.Until != (harness.Trigger{}) {
-				fmt.Fprintf(&out, ", until: %s", strconv.Quote(s.Until.String()))
-			}
-			if lane > 0 {
-				fmt.Fprintf(&out, ", lane: %d", lane)
-			}
-			if s.Seed != 0 {
-				fmt.Fprintf(&out, ", seed: %d", s.Seed)
-			}
-			if s.Optional {
-				out.WriteString(", optional: true")
-			}
-			if s.Paced {
-				out.WriteString(", paced: true")
-			}
-			out.WriteString("}\n")
-		}
-	}
-	if _, err := w.Write(out.Bytes()); err != nil {
-		return fmt.Errorf("write the schedule: %w", err)
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package nemesis_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"strings"
@@ -64,28 +65,13 @@ func TestReadSchedule(t *testing.T) {
 	}
 }
 
-func TestWriteScheduleIsReadBack(t *testing.T) {
-	var out bytes.Buffer
-	if err := nemesis.WriteSchedule(&out, example()); err != nil {
-		t.Fatal(err)
-	}
-	want := `- {at: 1.5s, for: 3s, fault: "partition:leader", seed: 7}` + "\n"
-	if !strings.HasPrefix(out.String(), want) {
-		t.Errorf("written as\n%s", out.String())
-	}
+func TestAScheduleIsReadWithAllItsKeys(t *testing.T) {
+	out := *textOf(example())
 	got, err := nemesis.ReadSchedule(nemesis.All(), &out, "out")
 	if err != nil || !reflect.DeepEqual(got, example()) {
 		t.Errorf("read back as %+v, %v", got, err)
 	}
-	full := errors.New("disk full")
-	if err := nemesis.WriteSchedule(brokenWriter{full}, example()); !errors.Is(err, full) {
-		t.Errorf("a full disk: %v", err)
-	}
 }
-
-type brokenWriter struct{ err error }
-
-func (w brokenWriter) Write([]byte) (int, error) { return 0, w.err }
 
 func TestReadScheduleSaysWhere(t *testing.T) {
 	const planned = `{"id":0,"state":"planned","planned_at_ns":1,`
@@ -187,10 +173,7 @@ func FuzzReadSchedule(f *testing.F) {
 			}
 			return
 		}
-		var out bytes.Buffer
-		if err := nemesis.WriteSchedule(&out, schedule); err != nil {
-			t.Fatal(err)
-		}
+		out := *textOf(schedule)
 		again, err := nemesis.ReadSchedule(nemesis.All(), &out, "f")
 		if overlap := err != nil && strings.Contains(err.Error(), " overlaps "); overlap || len(schedule) == 0 {
 			return // recorded faults may overlap, those in a list may not; and an empty schedule is an empty file
@@ -199,4 +182,22 @@ func FuzzReadSchedule(f *testing.F) {
 			t.Errorf("%q was read as %+v, written, and read back as %+v, %v", text, schedule, again, err)
 		}
 	})
+}
+
+// textOf returns a schedule as a file has it.
+func textOf(schedule [][]harness.Strike) *bytes.Buffer {
+	var text bytes.Buffer
+	for lane, strikes := range schedule {
+		for _, s := range strikes {
+			fmt.Fprintf(&text, "- {at: %v, for: %v, fault: %q, lane: %d, seed: %d, optional: %t, paced: %t",
+				s.At, s.For, s.Fault.Name(), lane, s.Seed, s.Optional, s.Paced)
+			for key, trigger := range map[string]harness.Trigger{"when": s.When, "until": s.Until} {
+				if trigger != (harness.Trigger{}) {
+					fmt.Fprintf(&text, ", %s: %q", key, trigger)
+				}
+			}
+			text.WriteString("}\n")
+		}
+	}
+	return &text
 }

@@ -45,11 +45,8 @@ func TestNamesWithSitesRoundTrip(t *testing.T) {
 			}
 		}
 
-		var file strings.Builder
 		schedule := [][]harness.Strike{{{For: time.Second, Fault: want}}}
-		if err := nemesis.WriteSchedule(&file, schedule); err != nil {
-			t.Fatal(err)
-		}
+		file := textOf(schedule)
 		again, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(file.String()), "s.yaml")
 		if !reflect.DeepEqual(again, schedule) {
 			t.Errorf("%s is read back as %v, %v", file.String(), again, err)

@@ -1,7 +1,6 @@
 package nemesis_test
 
 import (
-	"bytes"
 	"reflect"
 	"strings"
 	"testing"
@@ -68,10 +67,7 @@ func TestTheStandardFaultsFillATimeLimit(t *testing.T) {
 			t.Errorf("%s: the last of %d strikes may come at %s", span, len(strikes), last.At)
 		}
 
-		var text bytes.Buffer
-		if err := nemesis.WriteSchedule(&text, [][]harness.Strike{strikes}); err != nil {
-			t.Fatal(err)
-		}
+		text := *textOf([][]harness.Strike{strikes})
 		if read, err := nemesis.ReadSchedule(nemesis.All(), &text, "schedule"); err != nil || !reflect.DeepEqual(read[0], strikes) {
 			t.Errorf("%s: the schedule was not read back: %v", span, err)
 		}

@@ -119,7 +119,7 @@ func BenchmarkTransactions(b *testing.B) {
 func BenchmarkFile(b *testing.B) {
 	const txns = 200_000
 	var file bytes.Buffer
-	if err := history.WriteJSONL(&file, busy(true, txns, 20, 32, false)); err != nil {
+	if err := history.Write(&file, busy(true, txns, 20, 32, false), history.FormatJSONL); err != nil {
 		b.Fatal(err)
 	}
 	b.SetBytes(int64(file.Len()))

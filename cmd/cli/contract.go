@@ -60,7 +60,7 @@ Exit codes:
 			if test.Servers, err = a.runner.Build(c.Context(), test); err != nil {
 				return err
 			}
-			return program.ExamineRules(c.Context(), test, a.printRule)
+			return program.Examine(c.Context(), test, a.printRule)
 		},
 	}
 	planflags.BindServer(c.Flags(), &p, "workload", "nodes", "op_timeout", "start_timeout")

@@ -117,7 +117,7 @@ func (a *app) wordLines() []string {
 	for _, g := range append(consistency.Guarantees(), harness.Nothing) {
 		add("guarantee", string(g))
 	}
-	add("format to read", append(formatNames(), "elle")...)
+	add("format to read", formatNames()...)
 	add("format to write", exportForms()...)
 	add("engine", linearizable.Engines()...)
 	one, many := plans.Keys()

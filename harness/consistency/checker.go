@@ -214,15 +214,6 @@ func TellFound(ctx context.Context) {
 	}
 }
 
-// WithVerdictOnly sets [CheckOptions].VerdictOnly.
-//
-// Deprecated: use [CheckOptions].
-func WithVerdictOnly(ctx context.Context) context.Context {
-	o := CheckOptionsOf(ctx)
-	o.VerdictOnly = true
-	return o.With(ctx)
-}
-
 // Causality returns the checker of [Causal] for the plain reads and writes of another checker, or nil. A checker offers
 // one with a method Causality() Checker. Checkers of transactions need none, because Causal is one of their levels.
 func Causality(c Checker) Checker {

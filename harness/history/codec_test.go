@@ -87,7 +87,7 @@ func TestEncodedOpsDecodeToThemselves(t *testing.T) {
 		if !utf8.Valid(line) || !json.Valid(line) || bytes.Count(line, []byte("\n")) != 1 {
 			t.Fatalf("not one line of JSON: %q", line)
 		}
-		got, err := ParseJSON(line)
+		got, err := parseLine(line)
 		if err != nil {
 			t.Fatalf("%v\n%q", err, line)
 		}
@@ -132,7 +132,7 @@ func TestValuesThatJSONCannotHold(t *testing.T) {
 	loop := []any{nil}
 	loop[0] = loop
 	for _, v := range []any{math.NaN(), math.Inf(1), math.Inf(-1), deep, loop, struct{ X int }{4}, 7, []int{1, 2}, []any(nil)} {
-		op, err := ParseJSON(AppendJSON(nil, Op{F: "f", Value: v}))
+		op, err := parseLine(AppendJSON(nil, Op{F: "f", Value: v}))
 		if err != nil {
 			t.Errorf("%T: %v", v, err)
 		}
@@ -155,7 +155,7 @@ func TestDecoderTakesWhatOthersWrite(t *testing.T) {
 		`{"v":3,"v":[1],"p":0,"type":"fail","f":"w","final":true,"final":false}`:                    {Type: Fail, F: "w", Value: []int64{1}},
 		`{"p":0,"type":"ok","f":"w","v":-9223372036854775808,"hung":false}`:                         {Type: OK, F: "w", Value: int64(math.MinInt64)},
 	} {
-		got, err := ParseJSON([]byte(line))
+		got, err := parseLine([]byte(line))
 		if err != nil {
 			t.Errorf("%s: %v", line, err)
 			continue
@@ -200,7 +200,7 @@ func TestLinesThatAreRefused(t *testing.T) {
 		{`{"type":"done"}`, `9: found the string "done", expected a type: invoke, ok, fail or info`},
 		{"\xff\xfe", `1: found the byte 0xff (is this a text file?), expected an operation such as {"i":0,"t":0,"p":0,"type":"invoke","f":"read"}`},
 	} {
-		_, err := ParseJSON([]byte(c.line))
+		_, err := parseLine([]byte(c.line))
 		if err == nil {
 			t.Errorf("%q was taken", c.line)
 			continue
@@ -209,4 +209,15 @@ func TestLinesThatAreRefused(t *testing.T) {
 			t.Errorf("%q\n got %s\nwant %s", c.line, got, want)
 		}
 	}
+}
+
+// parseLine decodes one line of history.jsonl.
+func parseLine(line []byte) (Op, error) {
+	d := decoder{in: new(interner)}
+	var op Op
+	if problem := d.line(line, &op); problem != nil {
+		problem.Line = 1
+		return Op{}, problem
+	}
+	return op, nil
 }

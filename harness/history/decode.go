@@ -8,18 +8,6 @@ import (
 	"time"
 )
 
-// ParseJSON reads one line of history.jsonl. Fields it does not know are ignored, a missing i or t is 0. An error is a
-// [*ParseError] without a file's name.
-func ParseJSON(line []byte) (Op, error) {
-	d := decoder{in: new(interner)}
-	var op Op
-	if problem := d.line(line, &op); problem != nil {
-		problem.Line = 1
-		return Op{}, problem
-	}
-	return op, nil
-}
-
 // decoder reads lines of JSON. It reflects on nothing and allocates only what the operation keeps.
 type decoder struct {
 	in    *interner

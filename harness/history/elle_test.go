@@ -41,7 +41,7 @@ func TestReadElleOfEverything(t *testing.T) {
 {"type":"info","process":"nemesis","f":"kill","value":"n1"}
 {"type":"fail","process":0,"f":"write","value":null,"error":["conflict",{"code":9}],"unmet":true}
 {"type":"invoke","process":1,"f":"read","value":[99999999999999999999,1e999,-0]}
-`, ReadOptions{Format: FormatElle})
+`, ReadOptions{Format: FormatJSONL})
 	same(t, []Pair{
 		{End: 2, F: "write", Outcome: Fail, ConditionFailed: true, Error: `["conflict",[["code",9]]]`, Return: 2,
 			Input: []any{[]any{"a", []any{1.5, true, []int64{}}}, []any{"b", int64(2)}}},
@@ -49,7 +49,7 @@ func TestReadElleOfEverything(t *testing.T) {
 	}, h.Pairs)
 	told, _ := read(t, `[{"type":"invoke","process":1,"f":"read","value":null}]`, ReadOptions{Format: FormatJSONL})
 	same(t, any(nil), told.Pairs[0].Input)
-	keyed, _ := read(t, `{"type":"invoke","process":0,"f":"read","value":[7,null]}`, ReadOptions{Independent: true, Format: FormatElle})
+	keyed, _ := read(t, `{"type":"invoke","process":0,"f":"read","value":[7,null]}`, ReadOptions{Independent: true, Format: FormatJSONL})
 	same(t, "7", keyed.Pairs[0].Key)
 	same(t, any(nil), keyed.Pairs[0].Input)
 }
@@ -82,7 +82,7 @@ func TestElleErrors(t *testing.T) {
 		good + `{"type":"ok","process":0}{"type":"ok","process":0}`:                                                         "h:2:26: process 0 completes txn (ok) without a matching invocation",
 		good + `{"type":"invoke","f":"read","process":1,"value":` + strings.Repeat("[", 80) + strings.Repeat("]", 80) + "}": "h:2:113: found a list, expected forms nested at most 64 levels deep",
 	} {
-		h, _, err := Read(strings.NewReader(text), "h", ReadOptions{Format: FormatElle})
+		h, _, err := Read(strings.NewReader(text), "h", ReadOptions{Format: FormatJSONL})
 		if err == nil {
 			t.Errorf("%q was taken: %+v", text, h)
 		} else if err.Error() != want {

@@ -34,7 +34,7 @@ func checkHistory(t *testing.T, h History) {
 		t.Fatalf("%d lines for %d pairs and %d ends", h.Lines, len(h.Pairs), ends)
 	}
 	var text bytes.Buffer
-	if err := WriteJSONL(&text, h); err != nil {
+	if err := Write(&text, h, FormatJSONL); err != nil {
 		t.Fatal(err)
 	}
 	again, err := ReadJSONL(bytes.NewReader(text.Bytes()), "again")
@@ -59,7 +59,7 @@ func FuzzJSONL(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		for line := range bytes.Lines(text) {
-			op, err := ParseJSON(line)
+			op, err := parseLine(line)
 			if err != nil {
 				continue
 			}
@@ -67,7 +67,7 @@ func FuzzJSONL(f *testing.F) {
 			if !json.Valid(encoded) {
 				t.Fatalf("not JSON: %s", encoded)
 			}
-			again, err := ParseJSON(encoded)
+			again, err := parseLine(encoded)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, encoded)
 			}
@@ -89,7 +89,7 @@ func FuzzJSONLAgainstEncodingJSON(f *testing.F) {
 	f.Add([]byte(`{"p":0,"type":"info","f":"","":[00]}`))
 	f.Add([]byte(`{"p":0,"type":"info","f":"","":[0,-0,0.5,0e1,10]}`))
 	f.Fuzz(func(t *testing.T, line []byte) {
-		op, err := ParseJSON(line)
+		op, err := parseLine(line)
 		if err == nil && bytes.IndexFunc(line, func(r rune) bool { return r == '\ufffd' }) < 0 && !json.Valid(line) {
 			t.Fatalf("taken although it is not JSON: %q", line)
 		}
@@ -152,7 +152,7 @@ func FuzzElle(f *testing.F) {
 		f.Add([]byte(seed), true)
 	}
 	f.Fuzz(func(t *testing.T, text []byte, independent bool) {
-		h, _, err := Read(bytes.NewReader(text), "fuzz", ReadOptions{Format: FormatElle, Independent: independent})
+		h, _, err := Read(bytes.NewReader(text), "fuzz", ReadOptions{Format: FormatJSONL, Independent: independent})
 		if err == nil {
 			checkHistory(t, h)
 		}

@@ -135,10 +135,6 @@ func emptyError(in *lines) error {
 	return e
 }
 
-// WriteJSONL writes the lines that h was made of, in their order. Reading them again gives h, without its Strikes and
-// Notes.
-func WriteJSONL(w io.Writer, h History) error { return Write(w, h, FormatJSONL) }
-
 // begin is the line of the invocation.
 func (p *Pair) begin() Op {
 	due := time.Duration(0)

@@ -145,13 +145,13 @@ func TestWriteJSONLGivesTheLinesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := WriteJSONL(&out, h); err != nil {
+	if err := Write(&out, h, FormatJSONL); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(out.Bytes(), text) {
 		t.Error("the lines differ")
 	}
-	if err := WriteJSONL(failing{}, h); err == nil {
+	if err := Write(failing{}, h, FormatJSONL); err == nil {
 		t.Error("a writer that fails was written to")
 	}
 }
@@ -213,7 +213,7 @@ func TestValuesDoNotDependOnOthers(t *testing.T) {
 		}
 		value := pick(numbers(), "["+strings.Join(steps, pick(",", " , "))+"]")
 		line := []byte(`{"p":0,"type":"ok","f":"f","k":"` + pick("x", "y") + `","v":` + value + "}")
-		want, wrong := ParseJSON(line)
+		want, wrong := parseLine(line)
 		var got Op
 		if p := d.line(line, &got); (p != nil) != (wrong != nil) {
 			t.Fatalf("%s: %v, and alone %v", line, p, wrong)

@@ -19,11 +19,6 @@ const (
 	FormatPorcupine = "porcupine"
 )
 
-// FormatElle is another name of [FormatJSONL].
-//
-// Deprecated: use that.
-const FormatElle = "elle"
-
 // Format is a way to write a history down.
 type Format struct {
 	Name string // what ReadOptions.Format takes
@@ -70,9 +65,6 @@ func Read(r io.Reader, name string, opts ReadOptions) (History, string, error) {
 		found hints
 		err   error
 	)
-	if opts.Format == FormatElle {
-		opts.Format = FormatJSONL
-	}
 	h, isOwn := readOwn(r, name, opts.Format)
 	format := FormatJSONL
 	if !isOwn {

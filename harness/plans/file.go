@@ -99,7 +99,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 	}
 	if strikes := res.Recorded.History.Strikes; len(strikes) > 0 {
 		p.Nemesis, p.Interval, p.FaultDuration, p.ScheduleFile = "", 0, 0, ""
-		p.Schedule = nemesis.RecordedWithRoles(c.Faults, res.Recorded.Info.Roles, strikes, res.Recorded.Events)
+		p.Schedule = nemesis.Recorded(c.Faults, res.Recorded.Info.Roles, strikes, res.Recorded.Events)
 		if p.Runtime == harness.VirtualRuntime {
 			p.Schedule = nemesis.Exactly(strikes) // no machine is slower there
 		}

@@ -2,11 +2,11 @@ package compose
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/compose-spec/compose-go/v2/template"
 
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -87,17 +87,11 @@ func (b *budget) metered(file string, lookup template.Mapping) template.Mapping 
 	}
 }
 
-// maxReferences limits the variables in a line, nested or not. compose-go scans the rest of the line again after each default.
-const maxReferences = 256
-
 // checkReferences returns an error if a text must not be expanded.
 func (b *budget) checkReferences(file, text string) error {
-	for line := range strings.Lines(text) {
-		count := strings.Count(strings.ReplaceAll(line, "$$", ""), "${")
-		if count > maxReferences && b.err == nil {
-			b.err = advice.Refuse("%s has a line with %s variables, but the limit is %d", relativePath(file), prose.Number(count), maxReferences).
-				Try("split the value into several lines")
-		}
+	if count := envfile.MostReferences(text); count > envfile.MaxReferences && b.err == nil {
+		b.err = advice.Refuse("%s has a line with %s variables, but the limit is %d",
+			relativePath(file), prose.Number(count), envfile.MaxReferences).Try("split the value into several lines")
 	}
 	return b.err
 }

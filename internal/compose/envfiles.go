@@ -1,8 +1,6 @@
 package compose
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -101,27 +99,10 @@ func (r *reader) addEnvFile(file types.EnvFile, to types.Mapping, outer template
 		return err
 	}
 
-	// compose-go would find the earlier lines by itself, but then their values would not be watched.
+	// The values of the earlier lines must be watched too.
 	lookup := r.watched(file.Path, text, withFallback(outer, to))
-	err := dotenv.ParseWithFormat(strings.NewReader(text), name, to, dotenv.LookupFn(lookup), dotenv.DotEnv)
-	if err != nil && r.budget.err == nil {
-		return advice.Refuse("cannot read the env file %s: %v", name, withoutValues(err, text))
+	if err := envfile.Parse(text, to, lookup); err != nil && r.budget.err == nil {
+		return advice.Refuse("cannot read the env file %s: %v", name, err)
 	}
 	return r.budget.err
-}
-
-// withoutValues replaces compose-go's error for an env file, which quotes the invalid line with any secret in it.
-func withoutValues(err error, text string) error {
-	if missing, isMissing := errors.AsType[*template.MissingRequiredError](err); isMissing {
-		return missing
-	}
-	if invalid, isInvalid := errors.AsType[*template.InvalidTemplateError](err); isInvalid {
-		problem := errors.New(`a value has an invalid "${"; put it in single quotes`)
-		if before, _, isFound := strings.Cut(text, invalid.Template); isFound {
-			return fmt.Errorf("line %d: %w", 1+strings.Count(before, "\n"), problem)
-		}
-		return problem
-	}
-	_, err = envfile.Parse(text, types.Mapping{}.Resolve)
-	return cmp.Or(err, errors.New("expected NAME=VALUE in each line"))
 }

@@ -3,17 +3,16 @@ package compose
 import (
 	"cmp"
 	"context"
-	"io"
 	"maps"
 	"path/filepath"
 	"strings"
-	"sync"
 
 	"github.com/compose-spec/compose-go/v2/consts"
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/compose-spec/compose-go/v2/utils"
-	"github.com/sirupsen/logrus"
+
+	"github.com/capsize-dev/capsize/internal/host/envfile"
 )
 
 // parseKey has everything besides the text of the files that decides the result of parsing them.
@@ -63,14 +62,8 @@ func (r *reader) parse(files []string, vars *variables) (*types.Project, error) 
 	return result.project, result.err
 }
 
-// parsing guards the global logger, to which compose-go writes warnings such as the one about the key "version".
-var parsing sync.Mutex
-
 func (r *reader) parseFiles(files []string, variables *variables) (*types.Project, error) {
-	parsing.Lock()
-	defer parsing.Unlock()
-	defer logrus.SetOutput(logrus.StandardLogger().Out)
-	logrus.SetOutput(io.Discard)
+	defer envfile.Silence()() // compose-go warns, for example, about the key "version"
 
 	details := types.ConfigDetails{WorkingDir: r.repo.projectDir, Environment: types.NewMapping(variables.environ())}
 	for _, file := range files {

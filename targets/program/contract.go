@@ -19,14 +19,6 @@ import (
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
-// Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.
-// It tells each rule, and how it was broken, or nil. An error means that it could not continue.
-//
-// Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
-func Examine(ctx context.Context, test harness.Test, tell func(sentence string, broken error)) error {
-	return ExamineRules(ctx, test, func(r RuleResult) { tell(r.Rule, r.Broken) })
-}
-
 // Exchange is a request that a template has produced, with its response. Neither contains a secret.
 type Exchange struct {
 	Node     string
@@ -41,8 +33,11 @@ type RuleResult struct {
 	Exchanges []Exchange // what capsize has sent for the rule, if the plan has templates
 }
 
-// ExamineRules is [Examine] with the requests and responses of each rule.
-func ExamineRules(ctx context.Context, test harness.Test, tell func(RuleResult)) (err error) {
+// Examine starts the cluster of a user's server, and tests each rule of the workload's contract on one node that serves clients.
+// It tells the result of each rule. An error means that it could not continue.
+//
+// Unlike the check before a run, it tolerates nothing: a response that is still stale after the operation timeout breaks its rule.
+func Examine(ctx context.Context, test harness.Test, tell func(RuleResult)) (err error) {
 	about := harness.AboutOf(test.Target)
 	if about.Command == "" {
 		return advice.Refuse("%s is a built-in target, so there is no contract to test", test.Target.Name()).

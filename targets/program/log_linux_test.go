@@ -62,10 +62,10 @@ func TestTheExampleClientOfALogKeepsTheContract(t *testing.T) {
 	}
 
 	rules := 0
-	err = Examine(t.Context(), test, func(rule string, broken error) {
+	err = Examine(t.Context(), test, func(r RuleResult) {
 		rules++
-		if broken != nil {
-			t.Errorf("%s:\n%v", rule, broken)
+		if r.Broken != nil {
+			t.Errorf("%s:\n%v", r.Rule, r.Broken)
 		}
 	})
 	if err != nil || rules <= len(test.Workload.Contract("k")) {

@@ -19,7 +19,7 @@ type Error struct {
 
 func (e Error) Error() string { return e.withLines(remedy.Plain(e.Err.Error())).String() }
 
-// Parts returns the message as data, which capsize's command line words for its user. Its type is not part of the API.
+// Parts returns the message as data, which capsize's command line words for its user.
 func (e Error) Parts() remedy.Text { return e.withLines(remedy.Describe(e.Err)) }
 
 func (e Error) withLines(what remedy.Text) remedy.Text {

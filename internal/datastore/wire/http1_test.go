@@ -3,6 +3,8 @@ package wire
 import (
 	"testing"
 
+	"golang.org/x/net/http2"
+
 	"github.com/capsize-dev/capsize/internal/datastore/wire/wiretest"
 )
 
@@ -37,7 +39,7 @@ func TestHTTP1LabelsNoOtherProtocol(t *testing.T) {
 	const request = "GET / HTTP/1.1\r\n\r\n"
 	wiretest.Check(t, NewHTTP1, dialer("GET key\r\n", ""), dialer(request, ""))
 	wiretest.Check(t, NewHTTP1, acceptor("INFO {}\r\n", ""), dialer(request, ""))
-	wiretest.Check(t, NewHTTP1, dialer(http2Preface, ""))
+	wiretest.Check(t, NewHTTP1, dialer(http2.ClientPreface, ""))
 	wiretest.Check(t, NewHTTP1,
 		dialer(request, "GET /"),
 		acceptor("HTTP/1.1 101 Switching Protocols\r\n\r\n", "101 Switching Protocols to GET /"),

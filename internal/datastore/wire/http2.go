@@ -1,54 +1,33 @@
 package wire
 
 import (
+	"bytes"
 	"fmt"
 	"strconv"
 	"strings"
 
+	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
 	"github.com/capsize-dev/capsize/harness"
 )
 
 const (
-	http2Preface     = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 	frameHeaderSize  = 9
-	prioritySize     = 5
 	initialTableSize = 4096
 	maxHeaderBlock   = 64 << 10 // also limits the table of HPACK
-)
-
-// The types of frames.
-const (
-	frameData         = 0
-	frameHeaders      = 1
-	frameReset        = 3
-	frameSettings     = 4
-	framePushPromise  = 5
-	framePing         = 6
-	frameGoAway       = 7
-	frameWindowUpdate = 8
-	frameContinuation = 9
-)
-
-// The flags of frames.
-const (
-	flagEndStream  = 0x01
-	flagEndHeaders = 0x04
-	flagPadded     = 0x08
-	flagPriority   = 0x20
 )
 
 // NewHTTP2 returns a labeler for HTTP/2 without TLS, including gRPC. It labels nothing before the client's preface, which a server's first
 // SETTINGS frame may precede.
 func NewHTTP2() harness.MessageLabeler {
-	h := new(http2)
-	client := &http2Side{http2: h, Direction: &h.Dialer, isClient: true}
-	server := &http2Side{http2: h, Direction: &h.Acceptor}
+	h := new(http2Connection)
+	client := &http2Side{http2Connection: h, Direction: &h.Dialer, isClient: true}
+	server := &http2Side{http2Connection: h, Direction: &h.Acceptor}
 
 	server.scanFrame()
-	client.Bytes(len(http2Preface), func(preface []byte) {
-		if string(preface) != http2Preface {
+	client.Bytes(len(http2.ClientPreface), func(preface []byte) {
+		if string(preface) != http2.ClientPreface {
 			h.Stop()
 			return
 		}
@@ -75,7 +54,7 @@ func NewHTTP2() harness.MessageLabeler {
 	}
 }
 
-type http2 struct {
+type http2Connection struct {
 	Connection
 	exchanges map[uint32]http2Exchange // by stream; nil before the preface
 }
@@ -89,7 +68,7 @@ type http2Exchange struct {
 
 // http2Side decodes the frames of one direction. Consecutive frames of one stream in one write count as one message.
 type http2Side struct {
-	*http2
+	*http2Connection
 	*Direction
 	isClient bool
 
@@ -100,26 +79,19 @@ type http2Side struct {
 	headers    *hpack.Decoder
 }
 
-type http2Frame struct {
-	size        uint64
-	kind, flags byte
-	stream      uint32
-}
-
 func (s *http2Side) scanFrame() {
 	s.inFrame = false
 	s.Bytes(frameHeaderSize, func(header []byte) {
-		const streamMask = 1<<31 - 1
-		f := http2Frame{size: BigEndian(header[:3]), kind: header[3], flags: header[4], stream: uint32(BigEndian(header[5:]) & streamMask)}
+		f, _ := http2.ReadFrameHeader(bytes.NewReader(header)) // it has all of its bytes
 		s.inFrame = true
 
-		switch f.kind {
-		case frameHeaders, frameContinuation:
-			s.scanFragment(f)
-		case framePushPromise: // its headers change the table of HPACK, and no datastore sends it, so the scanner stops
+		switch f.Type {
+		case http2.FrameHeaders, http2.FrameContinuation:
+			s.scanFragment(f, bytes.Clone(header))
+		case http2.FramePushPromise: // its headers change the table of HPACK, and no datastore sends it, so the scanner stops
 		default:
 			s.labelFrame(f)
-			s.Pipe(f.size, nil, s.scanFrame)
+			s.Pipe(uint64(f.Length), nil, s.scanFrame)
 		}
 	})
 }
@@ -130,71 +102,58 @@ func (s *http2Side) endMessage() {
 }
 
 // labelFrame labels a frame that has no headers.
-func (s *http2Side) labelFrame(f http2Frame) {
-	exchange, known := s.exchanges[f.stream]
-	if f.kind == frameReset || f.kind == frameData && !s.isClient && f.flags&flagEndStream != 0 {
-		delete(s.exchanges, f.stream)
+func (s *http2Side) labelFrame(f http2.FrameHeader) {
+	exchange, known := s.exchanges[f.StreamID]
+	if f.Type == http2.FrameRSTStream || f.Type == http2.FrameData && !s.isClient && f.Flags.Has(http2.FlagDataEndStream) {
+		delete(s.exchanges, f.StreamID)
 	}
-	if f.kind == frameData && f.stream == s.openStream {
+	if f.Type == http2.FrameData && f.StreamID == s.openStream {
 		return
 	}
 
 	s.endMessage()
-	switch f.kind {
-	case frameData:
+	switch f.Type {
+	case http2.FrameData:
 		if known {
 			s.Set(exchange.dataLabel(s.isClient))
-			s.openStream = f.stream
+			s.openStream = f.StreamID
 		}
-	case frameReset:
+	case http2.FrameRSTStream:
 		s.Set(Label{Kind: "stream reset", Detail: exchange.head.Target, Rank: RankBackground})
-	case frameGoAway:
+	case http2.FrameGoAway:
 		s.Set(Label{Kind: "connection shutdown", Rank: RankBackground})
-	case frameSettings:
+	case http2.FrameSettings:
 		s.Set(Plumbing("settings"))
-	case framePing:
+	case http2.FramePing:
 		s.Set(Plumbing("ping"))
-	case frameWindowUpdate:
+	case http2.FrameWindowUpdate:
 		s.Set(Plumbing("window update"))
 	}
 }
 
 // scanFragment requests a frame with a part of a header block.
-func (s *http2Side) scanFragment(f http2Frame) {
-	if s.exchanges == nil || f.size > uint64(maxHeaderBlock-len(s.block)) {
+func (s *http2Side) scanFragment(f http2.FrameHeader, header []byte) {
+	if s.exchanges == nil || int(f.Length) > maxHeaderBlock-len(s.block) {
 		return
 	}
-	if f.stream != s.openStream {
+	if f.StreamID != s.openStream {
 		s.endMessage()
 	}
 
-	s.Bytes(int(f.size), func(fragment []byte) {
-		if f.kind == frameHeaders {
-			s.endsStream = f.flags&flagEndStream != 0
-			fragment = trimHeadersFrame(f.flags, fragment)
+	s.Bytes(int(f.Length), func(fragment []byte) {
+		if f.Type == http2.FrameHeaders { // its payload may also have padding and a priority
+			frame, err := http2.NewFramer(nil, bytes.NewReader(append(header, fragment...))).ReadFrame()
+			if err != nil {
+				return
+			}
+			s.endsStream = f.Flags.Has(http2.FlagHeadersEndStream)
+			fragment = frame.(*http2.HeadersFrame).HeaderBlockFragment()
 		}
 		s.block = append(s.block, fragment...)
-		if f.flags&flagEndHeaders == 0 || s.labelHeaders(f.stream) {
+		if !f.Flags.Has(http2.FlagHeadersEndHeaders) || s.labelHeaders(f.StreamID) {
 			s.scanFrame()
 		}
 	})
-}
-
-// trimHeadersFrame removes the padding and the priority from the payload of a HEADERS frame.
-func trimHeadersFrame(flags byte, payload []byte) []byte {
-	start := 0
-	end := len(payload)
-	if flags&flagPadded != 0 && len(payload) > 0 {
-		start++
-		end -= int(payload[0])
-	}
-	if flags&flagPriority != 0 {
-		start += prioritySize
-	}
-	if start > end {
-		return nil
-	}
-	return payload[start:end]
 }
 
 // labelHeaders decodes a complete header block, and reports whether it was valid.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"golang.org/x/net/http2"
 	h2 "golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
@@ -51,7 +52,7 @@ func TestHTTP2LabelsStreamsByTheirPath(t *testing.T) {
 	call := []string{":method", "POST", ":path", "/pb.Raft/Vote", "content-type", "application/grpc", "authorization", "x"}
 	wiretest.Check(t, NewHTTP2,
 		acceptor(server.written(server.framer.WriteSettings()), ""),
-		dialer(http2Preface+client.written(client.framer.WriteSettings()), "HTTP/2 preface: and 1 more [plumbing]"),
+		dialer(http2.ClientPreface+client.written(client.framer.WriteSettings()), "HTTP/2 preface: and 1 more [plumbing]"),
 		acceptor(server.written(server.framer.WriteSettingsAck()), "settings [plumbing]"),
 		dialer(client.headers(1, call...)+client.data(1), "Raft/Vote request: /pb.Raft/Vote"),
 		dialer(client.headers(3, ":method", "PUT", ":path", "/log/7"), "PUT /log/*: /log/7"),
@@ -74,5 +75,5 @@ func TestHTTP2LabelsNothingWithoutThePreface(t *testing.T) {
 
 func TestHTTP2KeepsLittle(t *testing.T) {
 	f := newFrames()
-	wiretest.CheckMemory(t, NewHTTP2, dialer(http2Preface, ""), dialer(f.written(f.framer.WriteContinuation(1, false, make([]byte, 999))), ""))
+	wiretest.CheckMemory(t, NewHTTP2, dialer(http2.ClientPreface, ""), dialer(f.written(f.framer.WriteContinuation(1, false, make([]byte, 999))), ""))
 }

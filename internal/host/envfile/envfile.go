@@ -92,10 +92,13 @@ func addFile(path string, variables map[string]string) error {
 	if err != nil {
 		return err
 	}
-	parsed, err := Parse(string(content), lookupIn(variables))
-	for _, v := range parsed {
-		if _, isExported := os.LookupEnv(v.Name); !isExported || filepath.Base(path) != DotEnv {
-			variables[v.Name] = v.Value
+
+	defer Silence()()
+	parsed := map[string]string{}
+	err = Parse(string(content), parsed, lookupIn(variables))
+	for name, value := range parsed {
+		if _, isExported := os.LookupEnv(name); !isExported || filepath.Base(path) != DotEnv {
+			variables[name] = value
 		}
 	}
 	return err

@@ -1,9 +1,9 @@
 package envfile
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -22,12 +22,13 @@ DEFAULTS: ${EMPTY-x},${EMPTY:-y},${EMPTY+z}
 HOST
 UNSET
 `
-	want := []Variable{
-		{"URL", "postgres://db/app?sslmode=disable&connect_timeout=5"}, {"JAVA_OPTS", "-Xms1g -Xmx1g"},
-		{"MOTD", "hello; touch MARKER $(id)#1"}, {"LITERAL", "${HOST} it's"}, {"LINES", "a\nb\n$c"}, {"EMPTY", ""},
-		{"DEFAULTS", ",y,z"}, {"HOST", "db"},
+	want := map[string]string{
+		"URL": "postgres://db/app?sslmode=disable&connect_timeout=5", "JAVA_OPTS": "-Xms1g -Xmx1g",
+		"MOTD": "hello; touch MARKER $(id)#1", "LITERAL": "${HOST} it's", "LINES": "a\nb\n$c", "EMPTY": "",
+		"DEFAULTS": ",y,z", "HOST": "db",
 	}
-	if got, err := Parse(content, onlyHost); err != nil || !slices.Equal(got, want) {
+	got := map[string]string{}
+	if err := Parse(content, got, onlyHost); err != nil || !maps.Equal(got, want) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
@@ -36,9 +37,10 @@ func TestErrorsNameTheLineAndNoValue(t *testing.T) {
 	for content, want := range map[string]string{
 		"A=1\nhunter2 b\n":                        "line 2: expected NAME=VALUE",
 		"\nA=\"hunter2\n":                         "line 2: the value has no closing quote",
-		"A=ab\n" + strings.Repeat("A=$A$A\n", 64): "line 22: the expanded values are larger than the limit of 4 MB",
+		"A=" + strings.Repeat("${A-", 300):        "a line has 300 variables, but the limit is 256",
+		"A=ab\n" + strings.Repeat("A=$A$A\n", 64): "the expanded values are larger than the limit of 4 MB",
 	} {
-		if _, err := Parse(content, onlyHost); err == nil || err.Error() != want {
+		if err := Parse(content, map[string]string{}, onlyHost); err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

@@ -3,116 +3,106 @@ package envfile
 import (
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"strings"
-)
+	"sync"
 
-// Variable is an assignment in an env file.
-type Variable struct{ Name, Value string }
+	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/compose-spec/compose-go/v2/template"
+	"github.com/sirupsen/logrus"
+)
 
 // LookupFunc finds a variable, as [os.LookupEnv] does.
-type LookupFunc func(name string) (value string, isSet bool)
+type LookupFunc = func(name string) (value string, isSet bool)
 
-// maxExpandedSize limits the values of a file together, because each line can double the previous one.
-const maxExpandedSize = 4 << 20
-
-var (
-	assignment    = regexp.MustCompile(`^(?:export[ \t]+)?([\w.\[\]-]+)[ \t]*(?:([=:])[ \t]*|$|\n)`)
-	doubleQuoted  = regexp.MustCompile(`^(?s)"((?:\\.|[^"\\])*)"`)
-	singleQuoted  = regexp.MustCompile(`^(?s)'((?:\\'|[^'])*)'`)
-	inlineComment = regexp.MustCompile(`[ \t]#.*`)
-	escapes       = strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t", `\\`, `\`, `\"`, `"`, `\$`, "$$")
+const (
+	// maxExpandedSize limits the values of a file together, because each line can double the previous one.
+	maxExpandedSize = 4 << 20
+	// MaxReferences limits the variables in a line, nested or not. compose-go scans the rest of the line again after
+	// each default.
+	MaxReferences = 256
 )
 
-// Parse returns the variables of an env file in their order. References resolve with outer first, and then to earlier lines. An error
-// never quotes the file, whose values may be secrets.
-func Parse(content string, outer LookupFunc) ([]Variable, error) {
-	content = strings.ReplaceAll(strings.TrimPrefix(content, "\ufeff"), "\r\n", "\n")
-	p := parser{rest: content, outer: outer, earlier: map[string]string{}}
-	for {
-		p.rest = strings.TrimLeft(p.rest, " \t\n")
-		if p.rest == "" {
-			return p.variables, nil
-		}
-		offset := len(content) - len(p.rest)
-		if err := p.statement(); err != nil {
-			return nil, fmt.Errorf("line %d: %w", 1+strings.Count(content[:offset], "\n"), err)
-		}
+// MostReferences returns the greatest number of variables with braces in one line of a text.
+func MostReferences(text string) (most int) {
+	for line := range strings.Lines(text) {
+		most = max(most, strings.Count(strings.ReplaceAll(line, "$$", ""), "${"))
 	}
+	return most
 }
 
-type parser struct {
-	rest      string
-	outer     LookupFunc
-	earlier   map[string]string
-	variables []Variable
-	size      int // of all values that references have produced
-}
-
-// statement reads a comment or an assignment. A name alone takes its value from the outer variables, if they have one.
-func (p *parser) statement() error {
-	if p.rest[0] == '#' {
-		p.line()
-		return nil
+// Parse adds the variables of an env file to a map. References resolve with outer first, and then with that map. An
+// error never quotes the file, whose values may be secrets. Call [Silence] first.
+func Parse(text string, to map[string]string, outer LookupFunc) error {
+	if count := MostReferences(text); count > MaxReferences {
+		return fmt.Errorf("a line has %d variables, but the limit is %d", count, MaxReferences)
 	}
-	match := assignment.FindStringSubmatch(p.rest)
-	if match == nil {
-		return errors.New("expected NAME=VALUE")
-	}
-	p.rest = p.rest[len(match[0]):]
 
-	name, hasValue := match[1], match[2] != ""
-	value, isSet := p.outer(name)
-	if hasValue {
-		var err error
-		if value, err = p.value(); err != nil {
-			return err
+	// compose-go would find the earlier lines by itself, but then their sizes would not be counted.
+	size := 0
+	lookup := func(name string) (string, bool) {
+		value, isSet := outer(name)
+		if !isSet {
+			value, isSet = to[name]
 		}
+		if size += len(value); size > maxExpandedSize {
+			return "", true
+		}
+		return value, isSet
 	}
-	if p.size > maxExpandedSize {
+
+	err := dotenv.ParseWithFormat(strings.NewReader(text), "", to, lookup, dotenv.DotEnv)
+	switch {
+	case size > maxExpandedSize:
 		return fmt.Errorf("the expanded values are larger than the limit of %d MB", maxExpandedSize>>20)
-	}
-	if hasValue || isSet {
-		p.earlier[name] = value
-		p.variables = append(p.variables, Variable{name, value})
+	case err != nil:
+		return withoutValues(err, text)
 	}
 	return nil
 }
 
-func (p *parser) value() (string, error) {
-	if !strings.HasPrefix(p.rest, `"`) && !strings.HasPrefix(p.rest, "'") {
-		return p.expand(strings.TrimSpace(inlineComment.ReplaceAllString(p.line(), ""))), nil
+// syntaxError matches the line number in an error of compose-go, and the beginning of a value without a closing quote.
+var syntaxError = regexp.MustCompile(`^failed to read : (line \d+: )(?:unterminated quoted value (.*))?`)
+
+// withoutValues replaces an error of compose-go, which quotes the invalid line with any secret in it.
+func withoutValues(err error, text string) error {
+	if missing, isMissing := errors.AsType[*template.MissingRequiredError](err); isMissing {
+		return missing
 	}
-	if match := singleQuoted.FindStringSubmatch(p.rest); match != nil {
-		p.rest = p.rest[len(match[0]):]
-		return strings.ReplaceAll(match[1], `\'`, "'"), nil
+	if invalid, isInvalid := errors.AsType[*template.InvalidTemplateError](err); isInvalid {
+		return locate(text, invalid.Template, `a value has an invalid "${"; put it in single quotes`)
 	}
-	if match := doubleQuoted.FindStringSubmatch(p.rest); match != nil {
-		p.rest = p.rest[len(match[0]):]
-		return p.expand(escapes.Replace(match[1])), nil
+
+	switch found := syntaxError.FindStringSubmatch(err.Error()); {
+	case found == nil:
+		return errors.New("expected NAME=VALUE in each line")
+	case found[2] != "": // the error has the line in which the file ends
+		return locate(text, found[2], "the value has no closing quote")
+	default:
+		return errors.New(found[1] + "expected NAME=VALUE")
 	}
-	return "", errors.New("the value has no closing quote")
 }
 
-// line consumes the rest of the current line.
-func (p *parser) line() (line string) {
-	line, p.rest, _ = strings.Cut(p.rest, "\n")
-	return line
+// locate returns a problem with the line of the text that has a value.
+func locate(text, value, problem string) error {
+	if at := strings.LastIndex(text, value); at >= 0 {
+		return fmt.Errorf("line %d: %s", 1+strings.Count(text[:at], "\n"), problem)
+	}
+	return errors.New(problem)
 }
 
-func (p *parser) expand(text string) string {
-	return Interpolate(text, func(v Reference) string {
-		value, isSet := p.outer(v.Name)
-		if !isSet {
-			value, isSet = p.earlier[v.Name]
-		}
-		switch satisfied := v.IsSatisfied(value, isSet); {
-		case v.Operator == '-' && !satisfied, v.Operator == '+' && satisfied:
-			return p.expand(v.Argument)
-		case v.Operator == '+', p.size > maxExpandedSize:
-			return ""
-		}
-		p.size += len(value)
-		return value
-	})
+// silenced guards the global logger.
+var silenced sync.Mutex
+
+// Silence discards the warnings that compose-go writes to the global logger, such as the one about an unset variable,
+// until the result is called.
+func Silence() (restore func()) {
+	silenced.Lock()
+	output := logrus.StandardLogger().Out
+	logrus.SetOutput(io.Discard)
+	return func() {
+		logrus.SetOutput(output)
+		silenced.Unlock()
+	}
 }

@@ -196,7 +196,7 @@ func (f Folder) NodeLogs(node string, most int64) ([]byte, error) {
 	return transcript.Text, err
 }
 
-// NodeTranscript is [Folder.NodeLogs] with the times at which the lines arrived. The type of its result is not part of the API.
+// NodeTranscript is [Folder.NodeLogs] with the times at which the lines arrived.
 func (f Folder) NodeTranscript(node string, most int64) (all nodelog.Transcript, err error) {
 	root, err := os.OpenRoot(f.Dir)
 	if err != nil {

@@ -57,7 +57,7 @@ const (
 	disksDir = "/.disks"
 )
 
-// ImageSite is where the agent of a node mounts its image. Its type is not part of the API.
+// ImageSite is where the agent of a node mounts its image.
 var ImageSite = rootfs.Site{Dir: imageDir, Temp: Tmp, HostRoot: "/.host"}
 
 // OnPlainDisk returns where an agent has a store that no fault reaches.

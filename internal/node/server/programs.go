@@ -50,7 +50,6 @@ type Machine struct {
 	// MountImage is called when a program that has an Image is made.
 	MountImage func(Image) error
 	// UpdateNames writes the current addresses to the node's hosts files. If it is nil, the node's names are those of a Docker container.
-	// Its type is not part of the API.
 	UpdateNames func(resolver.View) error
 	// Disk is nil unless the disk of the node can forget what was not synced.
 	Disk interface {
@@ -71,7 +70,7 @@ type Program struct {
 	Image   *Image            `json:"image,omitempty"` // nil if it is a program of the host
 }
 
-// Image is the root directory of a [Program]. Its type is not part of the API.
+// Image is the root directory of a [Program].
 type Image struct {
 	Layout rootfs.Layout `json:"layout"`
 	// Generation is the same for the programs that share their changes to the image.
@@ -127,7 +126,7 @@ type LogPart struct {
 	Summary bool   `json:"summary"`
 	Omitted []byte `json:"omitted"`
 	Size    int64  `json:"size"` // only in the answer: of the whole log
-	// Arrivals says when Text was written. It is only in the answer, and not in a summary. The type of its elements is not part of the API.
+	// Arrivals says when Text was written. It is only in the answer, and not in a summary.
 	Arrivals []nodelog.Arrival `json:"arrivals,omitempty"`
 }
 

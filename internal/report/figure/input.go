@@ -40,19 +40,11 @@ type Input struct {
 	// need them.
 	CheckFlags string
 
-	extras Extras
-}
-
-// Extras is the part of an [Input] that is not part of the API.
-type Extras struct {
 	Why    *why.Explanation  // nil unless capsize why has analyzed the run
 	Search *runcount.Summary // nil unless the run stands for many
-	// LogArrivals belongs to the Logs of the input, by node. Earlier releases did not record them.
+	// LogArrivals says when the lines of Logs arrived, for the nodes for which the run has recorded that.
 	LogArrivals map[string][]nodelog.Arrival
 	// IsAccepted is set if the plan of those runs accepts the findings, and Offers would make it accept the other violations.
 	IsAccepted bool
 	Offers     []Offer
 }
-
-// ExtrasOf gives access to the extras of an input. It is not a method, because the methods of Input are public.
-func ExtrasOf(in *Input) *Extras { return &in.extras }

@@ -26,7 +26,7 @@ type LogLine struct {
 
 // LogLines returns the lines of a node's logs, one log after the other.
 func LogLines(in Input, node string) (lines []LogLine) {
-	transcript := nodelog.Transcript{Text: in.Logs[node], Arrivals: in.extras.LogArrivals[node]}
+	transcript := nodelog.Transcript{Text: in.Logs[node], Arrivals: in.LogArrivals[node]}
 	origin := logOrigin(in, transcript.Text)
 	var line LogLine
 	for raw, arrival := range transcript.Lines() {

@@ -97,7 +97,7 @@ type sequenceBuilder struct {
 
 // SequenceOf returns the sequence diagram of a run. The input must have an explanation.
 func SequenceOf(in Input) Sequence {
-	b := &sequenceBuilder{in: in, e: ExtrasOf(&in).Why}
+	b := &sequenceBuilder{in: in, e: in.Why}
 	b.addLeaders()
 	b.addFaults()
 	b.addMoment()

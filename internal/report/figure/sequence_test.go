@@ -47,7 +47,7 @@ func TestSequenceOfAStaleRead(t *testing.T) {
 
 func TestSequenceTakesLeadersFromEventsWithoutLabels(t *testing.T) {
 	in := reporttest.WithExplanation(reporttest.Violation(400))
-	figure.ExtrasOf(&in).Why.Diagram.Terms = nil
+	in.Why.Diagram.Terms = nil
 	if !slices.ContainsFunc(figure.SequenceOf(in).Rows, func(r *figure.SequenceRow) bool { return r.Text == "n5 became leader (term 4)" }) {
 		t.Error("the election is missing")
 	}

@@ -83,27 +83,31 @@ func PadLeft(s string, width int) string {
 // Wrap breaks a cleaned text into lines of at most width columns. It breaks words only if they are longer than a line.
 func Wrap(s string, width int) []string {
 	width = max(width, 8)
-	var lines []string
-	line := ""
-	for _, word := range strings.Fields(s) {
+	var words []string
+	for word := range strings.FieldsSeq(s) {
 		for Width(word) > width {
-			if line != "" {
-				lines, line = append(lines, line), ""
-			}
-			head := strings.TrimSuffix(Clip(word, width), "…")
-			lines, word = append(lines, head), word[len(head):]
+			head := ansi.Truncate(word, width-1, "")
+			words = append(words, head)
+			word = word[len(head):]
 		}
-		switch {
-		case line == "":
-			line = word
-		case Width(line)+1+Width(word) <= width:
-			line += " " + word
-		default:
-			lines, line = append(lines, line), word
-		}
+		words = append(words, word)
 	}
-	if line != "" || len(lines) == 0 {
-		lines = append(lines, line)
+	return WrapWords(words, width)
+}
+
+// WrapWords joins words into at least one line, and breaks none of them. The wrappers of package ansi would break a flag
+// at its hyphens.
+func WrapWords(words []string, width int) []string {
+	lines := []string{""}
+	for _, word := range words {
+		switch last := &lines[len(lines)-1]; {
+		case *last == "":
+			*last = word
+		case Width(*last)+1+Width(word) <= width:
+			*last += " " + word
+		default:
+			lines = append(lines, word)
+		}
 	}
 	return lines
 }

@@ -204,7 +204,7 @@ type TextOptions struct {
 	Unplanned string
 	// Wording, if it is not nil, rewrites the advice, which otherwise names flags.
 	Wording Wording
-	// Naming is how capsize's command line names the settings in advice. Its type is not part of the API.
+	// Naming is how capsize's command line names the settings in advice.
 	Naming remedy.Naming
 }
 

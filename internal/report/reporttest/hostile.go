@@ -79,7 +79,7 @@ func Poisoned(evil string) figure.Input {
 // poisonExplanation adds an explanation in which every text is the hostile one.
 func poisonExplanation(in figure.Input, evil string) figure.Input {
 	in = WithExplanation(in)
-	e := figure.ExtrasOf(&in).Why
+	e := in.Why
 	label := harness.MessageLabel{Kind: evil, Detail: evil}
 	e.Violation.Node = evil
 	e.Faults[0].Name = evil
@@ -109,7 +109,7 @@ func WithExplanation(in figure.Input) figure.Input {
 		{ID: 3, From: "n4", To: "n5", Type: messages.Data, Size: 9, Sent: layout.Duration(11_200), Arrived: new(layout.Duration(11_201))},
 	}
 	end := layout.Duration(11_993.1)
-	figure.ExtrasOf(&in).Why = &why.Explanation{
+	in.Why = &why.Explanation{
 		Violation: why.Violation{Finding: in.Results.Findings[0], At: end, Began: layout.Duration(11_992.5), Node: "n3", Faults: 1},
 		Futures:   10, Replays: 40,
 		Faults: []why.Fault{{ID: 3, Name: "partition:leader on n3", Began: 11 * time.Second, Evidence: needed}},
@@ -133,7 +133,7 @@ func InLargeCluster(in figure.Input) figure.Input {
 	}
 	for i, node := range in.Info.Nodes[:15] {
 		m := messages.Message{ID: 10 + i, From: node, To: "n3", Type: messages.Data, Sent: layout.Duration(11_300), Delivered: new(layout.Duration(11_301))}
-		figure.ExtrasOf(&in).Why.Diagram.Messages = append(figure.ExtrasOf(&in).Why.Diagram.Messages, m)
+		in.Why.Diagram.Messages = append(in.Why.Diagram.Messages, m)
 	}
 	return in
 }

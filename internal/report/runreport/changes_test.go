@@ -26,13 +26,13 @@ func stuckShop(t *testing.T) figure.Input {
 	in.Info.UnderLoad.Timeout = 30 * time.Second
 	in.Results.Verdict = harness.Invalid
 	in.Results.Findings = []harness.Finding{{Name: "stalled work", Summary: "no work", Guarantee: harness.Recovers, Promised: true, Faults: []int{1}}}
-	figure.ExtrasOf(&in).LogArrivals = map[string][]nodelog.Arrival{}
+	in.LogArrivals = map[string][]nodelog.Arrival{}
 	return in
 }
 
 // logEvery adds a line without a timestamp, at an interval between two seconds. Its number changes each time.
 func logEvery(in *figure.Input, node string, interval, from, to float64, text string) {
-	arrivals := figure.ExtrasOf(in).LogArrivals
+	arrivals := in.LogArrivals
 	for at := from; at < to; at += interval {
 		arrival := nodelog.Arrival{Offset: int64(len(in.Logs[node])), UnixMicro: in.Info.Origin.Add(shop.Seconds(at)).UnixMicro()}
 		arrivals[node] = append(arrivals[node], arrival)

@@ -30,7 +30,7 @@ func JUnit(w io.Writer, in figure.Input) error {
 	suite.Properties = junitProperties(in)
 	problem := &layout.JUnitProblem{Message: headline(in), Type: o.Class, Text: "\n" + fullText(in)}
 	switch {
-	case figure.ExtrasOf(&in).IsAccepted:
+	case in.IsAccepted:
 		test.Skipped = problem
 	case r.Verdict == harness.Invalid:
 		problem.Type = violationType(r)
@@ -54,7 +54,7 @@ func JUnit(w io.Writer, in figure.Input) error {
 	}
 	suite.Add(test)
 
-	if search := figure.ExtrasOf(&in).Search; search != nil {
+	if search := in.Search; search != nil {
 		suite.Properties = append(suite.Properties, layout.JUnitProperty{Name: "runs", Value: search.Counts.String()})
 		for i, reason := range search.Reasons {
 			suite.AddReason(i, reason)
@@ -120,7 +120,7 @@ func Markdown(w io.Writer, in figure.Input) error {
 	writeGrid(&m, spreadOf(in.Results))
 	m.Fence(fullText(in))
 	writeTerms(&m, termsOf(in.Results))
-	for _, o := range figure.ExtrasOf(&in).Offers {
+	for _, o := range in.Offers {
 		m.Block(o.Introduction)
 		m.Fence(o.Lines)
 	}

@@ -55,9 +55,6 @@ func Explain(w io.Writer, in figure.Input, means func(name string) string, optio
 	return err
 }
 
-// Explained returns the outcome of [Explain], which is that of [layout.OutcomeOf].
-func Explained(r harness.Results) layout.Outcome { return layout.OutcomeOf(r) }
-
 func explainedHead(r harness.Results) string {
 	held := 0
 	for _, f := range r.Findings {

@@ -83,10 +83,10 @@ func TestExplainWithoutAViolation(t *testing.T) {
 			harness.Unknown)}, 1, "✗ 1 violation\n", true},
 	} {
 		text := explained(t, figure.Input{Results: c.res}, layout.TextOptions{})
-		if !strings.HasPrefix(text, c.says) || Explained(c.res).Exit != c.exit ||
+		if !strings.HasPrefix(text, c.says) || layout.OutcomeOf(c.res).Exit != c.exit ||
 			!strings.Contains(text, fmt.Sprintf("%d: %s", c.exit, layout.OutcomeOf(c.res).Meaning)) ||
 			strings.Contains(text, "undecided   told why") != c.open {
-			t.Errorf("%s: exit %d:\n%s", name, Explained(c.res).Exit, text)
+			t.Errorf("%s: exit %d:\n%s", name, layout.OutcomeOf(c.res).Exit, text)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func Gather(res harness.Results) (figure.Input, error) {
 		return in, nil
 	}
 	in.Results.Repro = againCommand(res, in.Info)
-	figure.ExtrasOf(&in).Why, _ = why.Read(folder) // a report can do without it
+	in.Why, _ = why.Read(folder) // a report can do without it
 	arrivals := map[string][]nodelog.Arrival{}
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeTranscript(node, figure.MaxLog); err == nil && len(log.Text) > 0 { // a report can do without it
@@ -50,7 +50,7 @@ func Gather(res harness.Results) (figure.Input, error) {
 			arrivals[node] = log.Arrivals
 		}
 	}
-	figure.ExtrasOf(&in).LogArrivals = arrivals
+	in.LogArrivals = arrivals
 	return in, nil
 }
 

@@ -60,7 +60,6 @@ func meaning(name string) string {
 
 func compareGolden(t *testing.T, path string, got []byte) {
 	t.Helper()
-	testtier.Checkout(t, "../../..")
 	if *update {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)

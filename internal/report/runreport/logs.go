@@ -101,7 +101,7 @@ func logsAbout(in figure.Input, about string, leftOut int) string {
 	if leftOut > 0 {
 		about += " (" + prose.Counted(leftOut, "more line") + " did not fit)"
 	}
-	hasArrivals := func(node string) bool { return len(figure.ExtrasOf(&in).LogArrivals[node]) > 0 }
+	hasArrivals := func(node string) bool { return len(in.LogArrivals[node]) > 0 }
 	shiftsClocks := func(f record.FaultResult) bool { return f.Effects.ShiftsClocks }
 	if slices.ContainsFunc(in.Results.Faults, shiftsClocks) && !slices.ContainsFunc(in.Info.Nodes, hasArrivals) {
 		about += ". Timestamps from a node with clock skew are also skewed"

@@ -292,7 +292,7 @@ func whyCommand(in figure.Input) cmdline.Command { return ReplayCommand("why", i
 
 func investigationCommands(in figure.Input) []layout.Fact {
 	debug := ReplayCommand("debug", in.Folder, in.Info)
-	explanation := figure.ExtrasOf(&in).Why
+	explanation := in.Why
 	if explanation == nil || explanation.Moment == nil {
 		return []layout.Fact{{Label: labelFindCause, Text: layout.SuggestedCommand(whyCommand(in))}, {Label: labelDebug, Text: layout.SuggestedCommand(debug)}}
 	}

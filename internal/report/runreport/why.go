@@ -29,7 +29,7 @@ type evidenceGroup struct {
 const maxConclusions = 20
 
 func whySectionOf(in figure.Input) *whySection {
-	e := figure.ExtrasOf(&in).Why
+	e := in.Why
 	if e == nil || len(in.Results.Findings) == 0 {
 		return nil
 	}

@@ -219,12 +219,11 @@ func (r *Runs) Write() error {
 	}
 
 	if r.tally.Total() > 1 {
-		more := figure.ExtrasOf(&in)
-		more.Search = new(r.summary())
-		more.IsAccepted = r.OnlyAccepted()
-		more.Offers = r.offers()
+		in.Search = new(r.summary())
+		in.IsAccepted = r.OnlyAccepted()
+		in.Offers = r.offers()
 		together := "this run is the first of " + r.String()
-		if more.IsAccepted {
+		if in.IsAccepted {
 			together = r.String()
 		}
 		in.Results.Notes = slices.Concat([]string{together}, r.acceptanceNotes(), in.Results.Notes)

@@ -100,7 +100,7 @@ func TestJUnitOfManyRunsHasEachReason(t *testing.T) {
 	}
 	runs.Add(Run{Seed: 3, Exit: exitcode.Unknown, Results: weak})
 	runs.Add(Run{Seed: 4, Exit: exitcode.Environment, Err: errors.New("n1 did not start")})
-	figure.ExtrasOf(&in).Search = new(runs.summary())
+	in.Search = new(runs.summary())
 
 	var text strings.Builder
 	if err := runreport.JUnit(&text, in); err != nil {

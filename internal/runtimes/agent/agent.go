@@ -1,8 +1,6 @@
 package agent
 
 import (
-	"context"
-
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/node/server"
 )
@@ -58,8 +56,3 @@ const (
 	FeatureReset   = server.FeatureReset
 	FeatureClients = server.FeatureClients
 )
-
-// Serve runs the agent until ctx ends, and then heals all faults. It is a local.Service.
-func Serve(ctx context.Context, args []string, ready func(address string)) error {
-	return server.Serve(ctx, args, ready)
-}

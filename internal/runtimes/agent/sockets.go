@@ -25,7 +25,7 @@ func (c *Client) Fence(ctx context.Context, peers []netip.Addr) error {
 }
 
 // Relocate gives the node its current addresses, and tells it those of the others. The faults in force follow them. This client keeps
-// working. The argument's type is not part of the API.
+// working.
 func (c *Client) Relocate(ctx context.Context, view resolver.View) error {
 	return c.call(ctx, server.Relocate, view, nil)
 }

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/node/server"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -68,7 +69,7 @@ func serveForTest() int {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	if err := Serve(ctx, os.Args[1:], func(string) { fmt.Println("ready") }); err != nil {
+	if err := server.Serve(ctx, os.Args[1:], func(string) { fmt.Println("ready") }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

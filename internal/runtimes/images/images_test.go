@@ -21,6 +21,7 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/runtimes/engine"
 	"github.com/capsize-dev/capsize/internal/runtimes/imagename"
+	"github.com/capsize-dev/capsize/internal/runtimes/nodeprogram"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
 
@@ -72,7 +73,7 @@ func TestNodeProgramIsStatic(t *testing.T) {
 	t.Parallel()
 	testtier.System(t)
 	for _, arch := range []string{"amd64", "arm64"} {
-		program, err := NodeProgram(arch)
+		program, err := nodeprogram.Binary(t.Context(), arch, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -87,7 +88,7 @@ func TestNodeProgramIsStatic(t *testing.T) {
 			t.Errorf("the program for %s on another machine: %v", arch, err)
 		}
 	}
-	if _, err := NodeProgram("s390x"); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := nodeprogram.Binary(t.Context(), "s390x", nil); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a machine for which there is no program: %v", err)
 	}
 }

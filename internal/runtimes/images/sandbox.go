@@ -28,11 +28,3 @@ func Sandbox(ctx context.Context, e *engine.Engine, progress func(string)) (ref 
 	}
 	return ref, nil
 }
-
-// NodeProgram returns cmd/capsize-node, compiled for Linux on a GOARCH. It needs the go command unless the program is in the cache. The
-// error wraps fs.ErrNotExist if that architecture is not supported.
-//
-// Deprecated: The node program is an implementation detail of the runtimes. Use [Sandbox] to get an image that contains it.
-func NodeProgram(arch string) ([]byte, error) {
-	return nodeprogram.Binary(context.Background(), arch, nil)
-}

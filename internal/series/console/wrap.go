@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/capsize-dev/capsize/internal/report/layout"
 )
 
 // Shorten makes one line of a text, with at most so many characters.
@@ -21,19 +23,7 @@ func Shorten(text string, limit int) string {
 }
 
 // Wrap breaks a text between words into lines of at most width characters. It does not break long words.
-func Wrap(text string, width int) []string { return wrapWords(strings.Fields(text), width) }
-
-func wrapWords(words []string, width int) []string {
-	var lines []string
-	line := ""
-	for _, word := range words {
-		if line != "" && len([]rune(line))+1+len([]rune(word)) > width {
-			lines, line = append(lines, line), ""
-		}
-		line = strings.TrimPrefix(line+" "+word, " ")
-	}
-	return append(lines, line)
-}
+func Wrap(text string, width int) []string { return layout.WrapWords(strings.Fields(text), width) }
 
 // quotedWord matches what lies between two single spaces, and extends over any text in quotes. An apostrophe inside a word starts no such
 // text. Wrapping therefore changes no input that a message quotes.
@@ -45,7 +35,7 @@ func Hanging(label, text string, width int) string {
 		return label + text
 	}
 	indent := len([]rune(label))
-	lines := wrapWords(quotedWord.FindAllString(text, -1), width-indent)
+	lines := layout.WrapWords(quotedWord.FindAllString(text, -1), width-indent)
 	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent))
 }
 

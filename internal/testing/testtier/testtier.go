@@ -62,12 +62,12 @@ func Nightly(t testing.TB) testing.TB {
 	return Prerequisite(t)
 }
 
-// Checkout skips the test if it runs from the module cache, which lacks the manual, results/gallery and the data of earlier
-// releases. root is the path of the module.
+// Checkout skips the test if it runs from the module cache, which lacks results/gallery and the other recorded runs.
+// root is the path of the module.
 func Checkout(t testing.TB, root string) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root, "results", "gallery")); err != nil {
-		t.Skip("this test needs a clone of the repository, because the module includes neither the manual nor the recorded runs")
+		t.Skip("this test needs a clone of the repository, because the module does not include the recorded runs")
 	}
 }
 

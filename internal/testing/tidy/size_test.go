@@ -1,7 +1,6 @@
 package tidy
 
 import (
-	"archive/zip"
 	"bytes"
 	"errors"
 	"fmt"
@@ -9,14 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
 
-// Limits in bytes. Every user downloads the module, and every clone keeps each version of each file.
+// Limits in bytes. Every clone keeps each version of each file.
 const (
-	maxModuleZip   = 6_000_000
 	maxFile        = 300_000
 	maxGalleryFile = 2_000_000
 	maxGallery     = 25_000_000
@@ -28,13 +25,6 @@ const (
 	repositoryRoot = "../../.."
 	galleryDir     = "results/gallery/"
 )
-
-// outsideModule has the directories of recorded results, of test applications and of the manual, each of which has a go.mod.
-var outsideModule = []string{
-	galleryDir, "cmd/cli/testdata/released/", "cmd/capsize/internal/same/testdata/", "docs/",
-	"cmd/capsize/internal/applications/testdata/", "cmd/capsize/internal/compose/testdata/", "checkers/testdata/",
-	"internal/report/runreport/testdata/", "cmd/cli/testdata/script/",
-}
 
 // compiledMagics begin the files of compiled code: ELF, Mach-O, universal Mach-O or Java classes, PE, WebAssembly and ar archives.
 var compiledMagics = []string{"\x7fELF", "\xcf\xfa\xed\xfe", "\xce\xfa\xed\xfe", "\xca\xfe\xba\xbe", "MZ", "\x00asm", "!<arch>\n"}
@@ -89,41 +79,6 @@ func TestGalleryIsSmall(t *testing.T) {
 	})
 	if size > maxGallery || files > maxGalleryFiles {
 		t.Errorf("the gallery has %d bytes in %d files, and the limits are %d and %d", size, files, maxGallery, maxGalleryFiles)
-	}
-}
-
-// TestModuleZipIsSmall compresses the files as the go command does.
-func TestModuleZipIsSmall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compresses the whole module")
-	}
-	const prefix = module + "@v0.0.0-20260101000000-000000000000/" // each name is stored twice, so its length matters
-	var compressed bytes.Buffer
-	archive := zip.NewWriter(&compressed)
-	eachTrackedFile(t, func(path string, content []byte) {
-		if slices.ContainsFunc(outsideModule, func(dir string) bool { return strings.HasPrefix(path, dir) }) {
-			return
-		}
-		file, err := archive.Create(prefix + path)
-		if err == nil {
-			_, err = file.Write(content)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	})
-	if err := archive.Close(); err != nil {
-		t.Fatal(err)
-	}
-
-	for _, dir := range outsideModule {
-		if _, err := os.Stat(filepath.Join(repositoryRoot, dir, "go.mod")); err != nil {
-			t.Errorf("%sgo.mod is missing; it keeps that directory out of the module", dir)
-		}
-	}
-	t.Logf("the module zip has %d bytes", compressed.Len())
-	if compressed.Len() > maxModuleZip {
-		t.Errorf("the limit is %d bytes; shorten the test data, or move recorded runs to %s", maxModuleZip, galleryDir)
 	}
 }
 

@@ -1,4 +1,0 @@
-// This file keeps the projects of the system tests out of capsize's module, so that "go get" does not download them.
-module github.com/capsize-dev/capsize/cmd/capsize/internal/compose/testdata
-
-go 1.27.0
