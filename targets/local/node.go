@@ -111,3 +111,10 @@ func (n *Node) ProcessState(context.Context) (harness.ProcessState, error) {
 		return harness.ProcessState{State: harness.Running, PID: p.pid}, nil
 	}
 }
+
+// Faults find what a node can do by type assertions, so a lost method would compile. Only Unix can pause one.
+var _ interface {
+	harness.Node
+	harness.Killer
+	harness.ProcessInspector
+} = (*Node)(nil)

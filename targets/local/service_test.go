@@ -27,13 +27,10 @@ func TestMain(m *testing.M) {
 
 // The interfaces that the harness looks for. Pauser is in node_unix_test.go.
 var (
-	_ harness.Cluster          = (*Cluster)(nil)
-	_ harness.Network          = (*Cluster)(nil)
-	_ harness.Shaper           = (*Cluster)(nil)
-	_ harness.Logs             = (*Cluster)(nil)
-	_ harness.Node             = (*Node)(nil)
-	_ harness.Killer           = (*Node)(nil)
-	_ harness.ProcessInspector = (*Node)(nil)
+	_ harness.Cluster = (*Cluster)(nil)
+	_ harness.Network = (*Cluster)(nil)
+	_ harness.Shaper  = (*Cluster)(nil)
+	_ harness.Logs    = (*Cluster)(nil)
 )
 
 // echo is a service that reads lines. "keep TEXT" writes a file, "kept" reads it, "open PEER" opens a connection to a

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -25,28 +26,36 @@ func (d *deployment) spoolAssertions(ctx context.Context) error {
 		if err := n.place.Agent.SpoolAssertions(ctx, n.place.SDKDir); err != nil {
 			return fmt.Errorf("cannot collect the assertions of %s: %w", n.name, err)
 		}
-		n.isSpooled.Store(true)
-		d.watching.Go(func() { n.followAssertions(d.watched) })
+		n.assertions.isSpooled.Store(true)
+		d.watching.Go(func() { n.assertions.follow(d.watched) })
 		return nil
 	})
 }
 
-func (n *Node) followAssertions(ctx context.Context) {
+// assertionFeed takes a node's assertions from its agent.
+type assertionFeed struct {
+	node      *Node
+	isSpooled atomic.Bool // its agent collects assertions
+	taking    actionLock  // held while assertions are taken from the agent, so that they stay in order
+}
+
+func (a *assertionFeed) follow(ctx context.Context) {
 	for ctx.Err() == nil {
-		if n.place.Agent.AwaitAssertions(ctx) == nil {
-			n.takeAssertions(ctx, false)
+		if a.node.place.Agent.AwaitAssertions(ctx) == nil {
+			a.take(ctx, false)
 		} else {
 			harness.Wait(ctx, time.Second) // the agent keeps them meanwhile
 		}
 	}
 }
 
-// takeAssertions finishes even if ctx ends, because the agent does not repeat what it has sent.
-func (n *Node) takeAssertions(ctx context.Context, isLast bool) {
+// take finishes even if ctx ends, because the agent does not repeat what it has sent.
+func (a *assertionFeed) take(ctx context.Context, isLast bool) {
+	n := a.node
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), takeTimeout)
 	defer cancel()
-	n.taking.Lock()
-	defer n.taking.Unlock()
+	a.taking.Lock()
+	defer a.taking.Unlock()
 
 	// A node that keeps writing would keep this loop busy for ever.
 	reader := n.cluster.assertions
@@ -72,8 +81,8 @@ func (n *Node) takeAssertions(ctx context.Context, isLast bool) {
 // ReadAssertions reports the assertions that the nodes have written so far. After a call with isLast, those of later writes may be missed.
 func (d *deployment) ReadAssertions(ctx context.Context, isLast bool) {
 	for _, n := range d.everyNode() {
-		if n.isSpooled.Load() {
-			n.takeAssertions(ctx, isLast)
+		if n.assertions.isSpooled.Load() {
+			n.assertions.take(ctx, isLast)
 		}
 	}
 	if isLast {
@@ -85,8 +94,8 @@ func (d *deployment) ReadAssertions(ctx context.Context, isLast bool) {
 func (d *deployment) awaitSetup(ctx context.Context) error {
 	for d.roles[0].spec.Project.AwaitsSetup && !d.assertions.IsSetUp() {
 		for _, n := range d.everyNode() {
-			if now, hasEnded := n.finalState(ctx); hasEnded && now.ExitCode != 0 {
-				err := withLog{fmt.Errorf("%s has failed with %s before setup_complete", n.name, now.exitReason(true)), n.logTails(ctx)}
+			if now, hasEnded := n.lifecycle.finalState(ctx); hasEnded && now.ExitCode != 0 {
+				err := withLog{fmt.Errorf("%s has failed with %s before setup_complete", n.name, now.exitReason(true)), n.logs.tails(ctx)}
 				return advice.Error{Err: err}.Tryf("correct the service, or leave it out with %s", remedy.Set("omit", n.container().Service))
 			}
 		}
@@ -104,7 +113,7 @@ func (d *deployment) noSetupError(ctx context.Context) error {
 	err := errors.New("no service reported setup_complete in time")
 	for _, n := range d.everyNode() {
 		if n.container().RunsTests {
-			err = withLog{err, n.logTails(ctx)}
+			err = withLog{err, n.logs.tails(ctx)}
 			break
 		}
 	}

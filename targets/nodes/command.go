@@ -96,7 +96,7 @@ func (n *Node) runProcess(ctx context.Context, p Process) (log string, code int,
 // runAsGiven is runProcess for a command beside which others may run.
 func (n *Node) runAsGiven(ctx context.Context, p Process) (log string, code int, err error) {
 	host := n.cluster.host
-	id, release, err := n.startCommand(ctx, p)
+	id, release, err := n.commands.start(ctx, p)
 	defer release()
 	if id == "" {
 		return "", 0, err

@@ -17,14 +17,15 @@ func isCommand(process string) bool { return strings.HasPrefix(process+".", comm
 
 // commands are the commands that run beside a node's processes.
 type commands struct {
+	node *Node
+
 	turn     actionLock // guards the other fields, and is held while commands are started or signalled
 	slots    []string   // the ID of each process, or ""; a name is reused so that the host keeps few logs
 	isPaused bool
 }
 
-// startCommand returns "" if there is no process. The caller must call release when it has read the log.
-func (n *Node) startCommand(ctx context.Context, p Process) (id string, release func(), err error) {
-	c := &n.commands
+// start returns "" if there is no process. The caller must call release when it has read the log.
+func (c *commands) start(ctx context.Context, p Process) (id string, release func(), err error) {
 	c.turn.Lock()
 	defer c.turn.Unlock()
 	slot := slices.Index(c.slots, "")
@@ -33,12 +34,12 @@ func (n *Node) startCommand(ctx context.Context, p Process) (id string, release 
 		c.slots = append(c.slots, "")
 	}
 
-	host := n.cluster.host
+	host := c.node.cluster.host
 	p.Name = commandPrefix
 	if slot > 0 {
 		p.Name += "." + strconv.Itoa(slot)
 	}
-	if id, err = host.MakeProcess(ctx, n.name, p); err != nil {
+	if id, err = host.MakeProcess(ctx, c.node.name, p); err != nil {
 		return "", func() {}, err
 	}
 	c.slots[slot] = id
@@ -58,12 +59,11 @@ func (n *Node) startCommand(ctx context.Context, p Process) (id string, release 
 	return id, release, err
 }
 
-// signalCommands calls a method of the host for each command, and records whether new ones must start paused.
-func (n *Node) signalCommands(isPaused bool, signal func(id string) error) (err error) {
-	if n.container() == nil {
+// signal calls a method of the host for each command, and records whether new ones must start paused.
+func (c *commands) signal(isPaused bool, signal func(id string) error) (err error) {
+	if c.node.container() == nil {
 		return nil
 	}
-	c := &n.commands
 	c.turn.Lock()
 	defer c.turn.Unlock()
 	c.isPaused = isPaused
@@ -75,15 +75,15 @@ func (n *Node) signalCommands(isPaused bool, signal func(id string) error) (err 
 	return err
 }
 
-func (n *Node) pauseCommands(ctx context.Context, isPaused bool) error {
-	signal := n.cluster.host.Resume
+func (c *commands) pause(ctx context.Context, isPaused bool) error {
+	signal := c.node.cluster.host.Resume
 	if isPaused {
-		signal = n.cluster.host.Pause
+		signal = c.node.cluster.host.Pause
 	}
-	return n.signalCommands(isPaused, func(id string) error { return signal(ctx, id) })
+	return c.signal(isPaused, func(id string) error { return signal(ctx, id) })
 }
 
-// killCommands ignores errors, because the caller of each command sees the same ones.
-func (n *Node) killCommands(ctx context.Context) {
-	_ = n.signalCommands(false, func(id string) error { return n.cluster.host.End(ctx, id, "KILL") })
+// kill ignores errors, because the caller of each command sees the same ones.
+func (c *commands) kill(ctx context.Context) {
+	_ = c.signal(false, func(id string) error { return c.node.cluster.host.End(ctx, id, "KILL") })
 }

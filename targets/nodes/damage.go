@@ -15,24 +15,23 @@ import (
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
-var _ harness.DiskDamager = (*Node)(nil)
-
 // CanDamage returns an error if the node has no files that could be damaged.
-func (n *Node) CanDamage() error {
-	if _, ok := n.cluster.host.(injector.Damager); !ok {
+func (s *storage) CanDamage() error {
+	if _, ok := s.node.cluster.host.(injector.Damager); !ok {
 		return errors.New("its runtime cannot damage files")
 	}
-	if n.dataDirs() != "" {
+	if s.dataDirs() != "" {
 		return nil
 	}
-	if shared := n.sharedMounts(); len(shared) > 0 {
-		return fmt.Errorf("it has no data directory of its own, and %s is %s", shared[0].Target, n.explainShared(shared[0].Target))
+	if shared := s.sharedMounts(); len(shared) > 0 {
+		return fmt.Errorf("it has no data directory of its own, and %s is %s", shared[0].Target, s.explainShared(shared[0].Target))
 	}
 	return errors.New("it has no data directory")
 }
 
 // dataDirs names the directories on the node's disk, or returns "".
-func (n *Node) dataDirs() string {
+func (s *storage) dataDirs() string {
+	n := s.node
 	if c := n.container(); c != nil {
 		return prose.And(n.cluster.spec.Project.OnDisk(c))
 	}
@@ -40,8 +39,9 @@ func (n *Node) dataDirs() string {
 }
 
 // DamageDisk damages a file in the data directory of a node that is down. It spares the Files of the node's processes.
-func (n *Node) DamageDisk(ctx context.Context, d harness.Damage) (did string, err error) {
-	if err := n.CanDamage(); err != nil {
+func (s *storage) DamageDisk(ctx context.Context, d harness.Damage) (did string, err error) {
+	n := s.node
+	if err := s.CanDamage(); err != nil {
 		return "", fmt.Errorf("cannot damage %s: %w", n.name, err)
 	}
 	n.acting.Lock()
@@ -50,22 +50,22 @@ func (n *Node) DamageDisk(ctx context.Context, d harness.Damage) (did string, er
 		return "", fmt.Errorf("cannot damage %s: the node must be stopped first", n.name)
 	}
 
-	n.reportEarlierFailures(ctx)
-	request := damage.Request{Truncate: d.Truncate, Pattern: d.Pattern, Seed: d.Seed, Spare: n.configFiles()}
+	n.logs.reportEarlierFailures(ctx)
+	request := damage.Request{Truncate: d.Truncate, Pattern: d.Pattern, Seed: d.Seed, Spare: s.configFiles()}
 	result, err := n.cluster.host.(injector.Damager).DamageDisk(ctx, n.name, request)
 	switch {
 	case err != nil:
 		n.cluster.damaged.Store(n.name, true) // the error, such as a timeout, may have come after the change
 		return "", fmt.Errorf("cannot damage a file of %s: %w", n.name, err)
 	case result.File == "" && d.Pattern == "":
-		return "", fmt.Errorf("%w: %s has no file with data in %s%s", harness.ErrNoCandidate, n.name, n.dataDirs(), n.explainNoFile())
+		return "", fmt.Errorf("%w: %s has no file with data in %s%s", harness.ErrNoCandidate, n.name, s.dataDirs(), n.surveys.explainNoFile())
 	case result.File == "":
-		return "", fmt.Errorf("%w: no file with data in %s on %s matches %q", harness.ErrNoCandidate, n.dataDirs(), n.name, d.Pattern)
+		return "", fmt.Errorf("%w: no file with data in %s on %s matches %q", harness.ErrNoCandidate, s.dataDirs(), n.name, d.Pattern)
 	}
 	n.cluster.damaged.Store(n.name, true)
 
 	// Otherwise a later power loss would repair the file.
-	if err := n.syncDisk(ctx); err != nil {
+	if err := s.sync(ctx); err != nil {
 		n.note("the damage to %s may not survive a power loss: %v", n.name, err)
 	}
 	if d.Truncate {
@@ -75,13 +75,14 @@ func (n *Node) DamageDisk(ctx context.Context, d harness.Damage) (did string, er
 }
 
 // Damaged reports whether a file of the node has been or may have been damaged since the cluster started.
-func (n *Node) Damaged() bool {
-	_, damaged := n.cluster.damaged.Load(n.name)
+func (s *storage) Damaged() bool {
+	_, damaged := s.node.cluster.damaged.Load(s.node.name)
 	return damaged
 }
 
 // configFiles returns the files that capsize wrote into the data directory, relative to it.
-func (n *Node) configFiles() []string {
+func (s *storage) configFiles() []string {
+	n := s.node
 	var names []string
 	for _, p := range n.cluster.spec.Processes(n.Member()) {
 		for file := range p.Files {

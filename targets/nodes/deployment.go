@@ -108,7 +108,7 @@ func (d *deployment) addRole(role Role) {
 		c.env.Progress = func(text string) { d.env.Progress(role.Name + ": " + text) }
 	}
 	for _, name := range role.Nodes {
-		c.nodes = append(c.nodes, &Node{name: name, cluster: c})
+		c.nodes = append(c.nodes, newNode(name, c))
 	}
 
 	if role.isLeftAlone() {
@@ -206,13 +206,13 @@ func (d *deployment) stop(ctx context.Context) error {
 	d.endRunning()
 	d.watching.Wait()
 	for _, n := range d.everyNode() {
-		n.abortComeback()
+		n.lifecycle.abortComeback()
 		n.down.Store(true)
 		n.acting.Lock()
 		n.stopped = true
 		n.acting.Unlock()
 		n.closeKept()
 	}
-	_ = inParallel(d.everyNode(), func(n *Node) error { n.saveLogs(ctx); return nil })
+	_ = inParallel(d.everyNode(), func(n *Node) error { n.logs.save(ctx); return nil })
 	return d.host.Close(ctx)
 }

@@ -9,8 +9,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 )
 
-var _ harness.DiskFailer = (*Node)(nil)
-
 // diskFailures counts the faults that make each operation of a disk fail.
 type diskFailures struct {
 	mu     sync.Mutex // held until the machine has applied a change
@@ -18,32 +16,34 @@ type diskFailures struct {
 }
 
 // CanFailDisk returns an error unless the node has the disk that also simulates power loss.
-func (n *Node) CanFailDisk() error {
-	if !n.cluster.env.DisksForget {
+func (s *storage) CanFailDisk() error {
+	if !s.node.cluster.env.DisksForget {
 		return errors.New("the cluster was started without support for disk errors")
 	}
-	return n.cluster.host.CanForget()
+	return s.node.cluster.host.CanForget()
 }
 
 // FailDisk makes an operation of the node's disk fail with EIO.
-func (n *Node) FailDisk(ctx context.Context, op harness.DiskOperation) error {
-	if err := n.CanFailDisk(); err != nil {
+func (s *storage) FailDisk(ctx context.Context, op harness.DiskOperation) error {
+	if err := s.CanFailDisk(); err != nil {
 		return err
 	}
-	n.reportEarlierFailures(ctx)
-	return n.countDiskFailure(ctx, op, 1)
+	s.node.logs.reportEarlierFailures(ctx)
+	return s.countFailure(ctx, op, 1)
 }
 
 // RepairDisk undoes one FailDisk.
-func (n *Node) RepairDisk(ctx context.Context, op harness.DiskOperation) error {
-	return n.countDiskFailure(ctx, op, -1)
+func (s *storage) RepairDisk(ctx context.Context, op harness.DiskOperation) error {
+	return s.countFailure(ctx, op, -1)
 }
 
 // DiskErrors returns how many operations have failed since the cluster started.
-func (n *Node) DiskErrors(ctx context.Context) (int64, error) { return n.machine.DiskErrors(ctx) }
+func (s *storage) DiskErrors(ctx context.Context) (int64, error) {
+	return s.node.machine.DiskErrors(ctx)
+}
 
-func (n *Node) countDiskFailure(ctx context.Context, op harness.DiskOperation, by int) error {
-	f := &n.failures
+func (s *storage) countFailure(ctx context.Context, op harness.DiskOperation, by int) error {
+	f := &s.failures
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.faults == nil {
@@ -51,7 +51,7 @@ func (n *Node) countDiskFailure(ctx context.Context, op harness.DiskOperation, b
 	}
 	f.faults[op] = max(f.faults[op]+by, 0)
 
-	return n.machine.SetDiskFailures(ctx, injector.DiskFailures{
+	return s.node.machine.SetDiskFailures(ctx, injector.DiskFailures{
 		Reads: f.faults[harness.DiskRead] > 0, Writes: f.faults[harness.DiskWrite] > 0, Syncs: f.faults[harness.DiskSync] > 0,
 	})
 }

@@ -45,13 +45,14 @@ func (q *quotedFailures) has(node, excerpt string) bool {
 
 // reportEarlierFailures reports the failures in the node's log, before the first fault that takes away its disk or its memory. Such a fault
 // excuses what is found later, because a log does not say when a line was written.
-func (n *Node) reportEarlierFailures(ctx context.Context) {
-	if n.searched.Swap(true) {
+func (l *nodeLogs) reportEarlierFailures(ctx context.Context) {
+	n := l.node
+	if l.searched.Swap(true) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
-	summary, _ := n.summarizeLogs(ctx) // the search at the end of the run reports an unreadable log
+	summary, _ := l.summarize(ctx) // the search at the end of the run reports an unreadable log
 
 	var scanner nodelog.Scanner
 	_, _ = io.WriteString(&scanner, summary)

@@ -21,6 +21,8 @@ const surveyTimeout = time.Minute
 
 // surveys holds what is known about the files of a node. See package survey.
 type surveys struct {
+	node *Node
+
 	mu      sync.Mutex
 	started time.Time        // when the server that was surveyed first had started
 	last    survey.Timestamp // of the latest survey; 0 if there was none
@@ -75,7 +77,7 @@ func (d *deployment) surveyAll(ctx context.Context, record surveyRecorder) {
 	// A survey must not change a simulated history, which goroutines and timers would do.
 	if _, isSimulated := d.host.(injector.Simulator); isSimulated {
 		for _, n := range d.allNodes {
-			n.survey(ctx, n.surveyed().Load.Paths(), record)
+			n.surveys.take(ctx, n.surveys.result().Load.Paths(), record)
 		}
 		return
 	}
@@ -83,18 +85,18 @@ func (d *deployment) surveyAll(ctx context.Context, record surveyRecorder) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
 	_ = inParallel(d.allNodes, func(n *Node) error {
-		n.survey(ctx, n.surveyed().Load.Paths(), record)
+		n.surveys.take(ctx, n.surveys.result().Load.Paths(), record)
 		return nil
 	})
 }
 
-// survey calls record if the node's server is running and its files can be surveyed. The result includes the files to follow.
-func (n *Node) survey(ctx context.Context, follow []string, record surveyRecorder) {
+// take calls record if the node's server is running and its files can be surveyed. The result includes the files to follow.
+func (s *surveys) take(ctx context.Context, follow []string, record surveyRecorder) {
+	n := s.node
 	processes := n.made()
 	if len(processes) == 0 {
 		return
 	}
-	s := &n.surveys
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -117,14 +119,14 @@ func (n *Node) survey(ctx context.Context, follow []string, record surveyRecorde
 	}
 }
 
-// surveyed returns what the surveys of the node have found so far.
-func (n *Node) surveyed() survey.Node {
-	n.surveys.mu.Lock()
-	defer n.surveys.mu.Unlock()
-	if n.surveys.found == nil {
+// result returns what the surveys of the node have found so far.
+func (s *surveys) result() survey.Node {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.found == nil {
 		return survey.Node{}
 	}
-	return *n.surveys.found
+	return *s.found
 }
 
 // unsurveyed returns a node whose survey has failed, and the cause, unless another node can stand for it.
@@ -155,7 +157,7 @@ func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context
 
 	var found []survey.Node
 	for _, n := range c.nodes {
-		found = append(found, n.surveyed())
+		found = append(found, n.surveys.result())
 	}
 	suspects := survey.SuspectsOf(found)
 	if len(suspects.Paths) == 0 {
@@ -164,7 +166,7 @@ func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context
 	n := c.nodes[suspects.Node]
 	var trial survey.Result
 	if suspects.NeedTrial() {
-		trial = n.tryRestart(ctx, suspects.Paths, readAgain)
+		trial = n.surveys.tryRestart(ctx, suspects.Paths, readAgain)
 	}
 	state := suspects.State(trial)
 	shared := slices.DeleteFunc(slices.Clone(state), func(path string) bool { return !suspects.IsShared(path) })
@@ -173,18 +175,19 @@ func (c *Cluster) reportStateOutside(ctx context.Context, readAgain func(context
 	for _, inMemory := range []bool{false, true} {
 		isElsewhere := func(path string) bool { return strings.HasPrefix(path, server.SharedMemory+"/") != inMemory }
 		if files := slices.DeleteFunc(slices.Clone(state), isElsewhere); len(files) > 0 {
-			c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(files), InMemory: inMemory})
+			c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.surveys.describeOutside(files), InMemory: inMemory})
 		}
 	}
 	if len(shared) > 0 {
 		sharers := strings.Join(c.shared.sharers, ",")
-		c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.describeOutside(shared), SharedBy: sharers})
+		c.env.Event(harness.Event{Kind: harness.StateOutsideDisk, Node: n.name, Text: n.surveys.describeOutside(shared), SharedBy: sharers})
 	}
 }
 
 // tryRestart restarts the node, has the data read again, and returns a survey of some files. It returns the zero value if the node
 // does not become ready.
-func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(context.Context)) (after survey.Result) {
+func (s *surveys) tryRestart(ctx context.Context, paths []string, readAgain func(context.Context)) (after survey.Result) {
+	n := s.node
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
 
@@ -196,15 +199,16 @@ func (n *Node) tryRestart(ctx context.Context, paths []string, readAgain func(co
 		return after
 	}
 	readAgain(ctx)
-	n.survey(ctx, paths, func(_ *surveys, result survey.Result, _ State) { after = result })
+	s.take(ctx, paths, func(_ *surveys, result survey.Result, _ State) { after = result })
 	return after
 }
 
 // describeOutside says which files of the node are outside its disk, and what to change.
-func (n *Node) describeOutside(paths []string) string {
+func (s *surveys) describeOutside(paths []string) string {
+	n := s.node
 	files := prose.Listed(paths, 3)
 	switch spec := n.cluster.spec; {
-	case n.surveyed().IsShared(paths[0]):
+	case s.result().IsShared(paths[0]):
 		return printable(fmt.Sprintf("the servers write %s, %s", files, n.explainShared(paths[0])))
 	case spec.Project != nil:
 		return printable(fmt.Sprintf(`%s writes %s, outside its own volumes; mount a volume there, or name the directory in "data"`, n.name, files))
@@ -220,9 +224,9 @@ func (n *Node) describeOutside(paths []string) string {
 }
 
 // explainNoFile returns what to add to the error of a fault that has found no file on the node's disk, or "".
-func (n *Node) explainNoFile() string {
+func (s *surveys) explainNoFile() string {
 	var paths []string
-	for _, f := range n.surveyed().Load.Files {
+	for _, f := range s.result().Load.Files {
 		if f.HasData {
 			paths = append(paths, f.Path)
 		}
@@ -230,11 +234,12 @@ func (n *Node) explainNoFile() string {
 	if len(paths) == 0 {
 		return ""
 	}
-	return ": " + n.describeOutside(paths)
+	return ": " + s.describeOutside(paths)
 }
 
 // emptySharedMemory removes what only survives as long as the node's machine runs.
-func (n *Node) emptySharedMemory(ctx context.Context) error {
+func (s *storage) emptySharedMemory(ctx context.Context) error {
+	n := s.node
 	host, ok := n.cluster.host.(injector.Files)
 	if !ok {
 		return nil

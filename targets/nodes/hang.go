@@ -5,40 +5,39 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/node/disk"
 	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 )
 
-var _ harness.DiskHanger = (*Node)(nil)
-
 // CanHangDisk returns an error if the node's disk cannot block syncs.
-func (n *Node) CanHangDisk() error { return n.machine.CanHangDisk() }
+func (s *storage) CanHangDisk() error { return s.node.machine.CanHangDisk() }
 
 // HangDisk blocks every sync of the node's disk. A disk that was blocked several times must be revived as often.
-func (n *Node) HangDisk(ctx context.Context) error {
-	n.reportEarlierFailures(ctx)
-	return n.machine.HangDisk(ctx)
+func (s *storage) HangDisk(ctx context.Context) error {
+	s.node.logs.reportEarlierFailures(ctx)
+	return s.node.machine.HangDisk(ctx)
 }
 
 // ReviveDisk undoes one HangDisk.
-func (n *Node) ReviveDisk(ctx context.Context) error { return n.machine.ReviveDisk(ctx) }
+func (s *storage) ReviveDisk(ctx context.Context) error { return s.node.machine.ReviveDisk(ctx) }
 
 // HeldWrites returns how many syncs have been blocked since the cluster started.
-func (n *Node) HeldWrites(ctx context.Context) (int64, error) { return n.machine.HeldWrites(ctx) }
+func (s *storage) HeldWrites(ctx context.Context) (int64, error) {
+	return s.node.machine.HeldWrites(ctx)
+}
 
 // kill kills a process, even one that waits for a disk that hangs.
 func (n *Node) kill(ctx context.Context, id string) error {
 	if n.isServer(id) {
-		n.abortComeback()
+		n.lifecycle.abortComeback()
 	}
 	if now, err := n.cluster.host.State(ctx, id); err == nil && now.Running {
 		n.kills.add(id)
 	}
-	return n.withDisk(ctx, disk.Killable, func() error {
+	return n.storage.relaxed(ctx, disk.Killable, func() error {
 		err := n.cluster.host.End(ctx, id, "KILL")
 		if n.isServer(id) {
-			n.killCommands(ctx)
+			n.commands.kill(ctx)
 		}
 		return err
 	})
@@ -46,17 +45,17 @@ func (n *Node) kill(ctx context.Context, id string) error {
 
 // freeze pauses a process. A container cannot be frozen while it waits for its disk, so the blocked syncs complete first.
 func (n *Node) freeze(ctx context.Context, id string) error {
-	return n.withDisk(ctx, disk.Working, func() error {
+	return n.storage.relaxed(ctx, disk.Working, func() error {
 		err := n.cluster.host.Pause(ctx, id)
 		if err == nil && n.isServer(id) {
-			err = n.pauseCommands(ctx, true)
+			err = n.commands.pause(ctx, true)
 		}
 		return err
 	})
 }
 
-func (n *Node) withDisk(ctx context.Context, mode disk.Mode, do func() error) error {
-	if m, isReal := n.machine.(agentMachine); isReal {
+func (s *storage) relaxed(ctx context.Context, mode disk.Mode, do func() error) error {
+	if m, isReal := s.node.machine.(agentMachine); isReal {
 		return m.hang.relax(ctx, mode, do)
 	}
 	return do()

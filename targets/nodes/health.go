@@ -12,6 +12,8 @@ import (
 
 // healthChecks is what the health check of a container has shown, where no engine runs it. Only the start of another one depends on it.
 type healthChecks struct {
+	node *Node
+
 	turn    actionLock // guards the other fields
 	started time.Time  // the start of the server that the results are about
 	last    time.Time
@@ -26,27 +28,26 @@ const (
 	startHealthInterval = 5 * time.Second
 )
 
-// ownHealthCheck returns the container's health check, or nil if it has none or an engine runs it.
-func (n *Node) ownHealthCheck() *project.HealthCheck {
-	if _, isEngine := n.cluster.host.(executor); isEngine {
+// own returns the container's health check, or nil if it has none or an engine runs it.
+func (h *healthChecks) own() *project.HealthCheck {
+	if _, isEngine := h.node.cluster.host.(executor); isEngine {
 		return nil
 	}
-	return n.container().HealthCheck()
+	return h.node.container().HealthCheck()
 }
 
-// withHealth adds the health of a running container to its state, unless the host has done so.
-func (n *Node) withHealth(ctx context.Context, now State) State {
-	check := n.ownHealthCheck()
+// addTo adds the health of a running container to its state, unless the host has done so.
+func (h *healthChecks) addTo(ctx context.Context, now State) State {
+	check := h.own()
 	if check == nil || !now.Running {
 		return now
 	}
-	h := &n.health
 	h.turn.Lock()
 	defer h.turn.Unlock()
 
 	h.follow(now.Started)
 	if h.status != project.IsHealthy && time.Since(h.last) >= min(check.Interval, maxHealthInterval) {
-		n.checkHealth(ctx, check)
+		h.check(ctx, check)
 	}
 	now.Health = h.status
 	now.HealthOutput = h.output
@@ -59,13 +60,13 @@ func (d *deployment) runHealthChecks(ctx context.Context) (stop func()) {
 	repeating, cancel := context.WithCancel(ctx)
 	var group sync.WaitGroup
 	for _, n := range d.everyNode() {
-		check := n.ownHealthCheck()
+		check := n.health.own()
 		if check == nil {
 			continue
 		}
 		group.Go(func() {
 			for harness.Wait(repeating, min(check.Interval, startHealthInterval)) {
-				n.checkHealthIfDue(ctx, check)
+				n.health.checkIfDue(ctx, check)
 			}
 		})
 	}
@@ -76,12 +77,11 @@ func (d *deployment) runHealthChecks(ctx context.Context) (stop func()) {
 	}
 }
 
-func (n *Node) checkHealthIfDue(ctx context.Context, check *project.HealthCheck) {
-	now, err := n.cluster.host.State(ctx, n.made()[0].id)
+func (h *healthChecks) checkIfDue(ctx context.Context, check *project.HealthCheck) {
+	now, err := h.node.cluster.host.State(ctx, h.node.made()[0].id)
 	if err != nil || !now.Running {
 		return
 	}
-	h := &n.health
 	h.turn.Lock()
 	defer h.turn.Unlock()
 
@@ -91,7 +91,7 @@ func (n *Node) checkHealthIfDue(ctx context.Context, check *project.HealthCheck)
 		interval = min(interval, startHealthInterval)
 	}
 	if time.Since(h.last) >= interval {
-		n.checkHealth(ctx, check)
+		h.check(ctx, check)
 	}
 }
 
@@ -104,13 +104,12 @@ func (h *healthChecks) follow(started time.Time) {
 	}
 }
 
-// checkHealth runs the check once. The caller must have the turn.
-func (n *Node) checkHealth(ctx context.Context, check *project.HealthCheck) {
+// check runs the check once. The caller must have the turn.
+func (h *healthChecks) check(ctx context.Context, check *project.HealthCheck) {
 	ctx, cancel := context.WithTimeout(ctx, check.Timeout)
 	defer cancel()
-	output, code, err := n.runProcess(ctx, Process{Command: check.Command()})
+	output, code, err := h.node.runProcess(ctx, Process{Command: check.Command()})
 
-	h := &n.health
 	h.last = time.Now()
 	h.output = strings.TrimSpace(output)
 	switch {

@@ -16,10 +16,11 @@ import (
 // runHooks runs the hooks of one key of a Compose file, until one fails. Their output goes to KEY.log in the node's directory. Outside
 // containers, a hook's working directory needs /bin/sh. A native hook has its own pid namespace, so it cannot signal the server, and its
 // background processes end with it.
-func (n *Node) runHooks(ctx context.Context, key string, hooks []project.Hook) error {
+func (l *lifecycle) runHooks(ctx context.Context, key string, hooks []project.Hook) error {
+	n := l.node
 	for _, hook := range hooks {
-		output, code, err := n.runHook(ctx, hook)
-		if failed := n.appendToLog(key, output); failed != nil {
+		output, code, err := l.runHook(ctx, hook)
+		if failed := l.appendToLog(key, output); failed != nil {
 			n.cluster.env.Log.Warn("cannot save the output of a hook", "node", n.name, "error", failed)
 		}
 		if err != nil && ctx.Err() != nil {
@@ -32,7 +33,8 @@ func (n *Node) runHooks(ctx context.Context, key string, hooks []project.Hook) e
 	return nil
 }
 
-func (n *Node) runHook(ctx context.Context, hook project.Hook) (output string, code int, err error) {
+func (l *lifecycle) runHook(ctx context.Context, hook project.Hook) (output string, code int, err error) {
+	n := l.node
 	if host, inContainer := n.cluster.host.(executor); inContainer {
 		return host.RunHook(ctx, n.made()[0].id, hook)
 	}
@@ -47,7 +49,8 @@ func (n *Node) runHook(ctx context.Context, hook project.Hook) (output string, c
 }
 
 // appendToLog adds a text to a log beside those of the node's processes.
-func (n *Node) appendToLog(name, text string) error {
+func (l *lifecycle) appendToLog(name, text string) error {
+	n := l.node
 	if n.cluster.env.NodeDir == nil || text == "" {
 		return nil
 	}

@@ -53,6 +53,8 @@ const (
 // supervisor tracks the restarts of a node whose server exits if it cannot join the cluster. A run of that server is identified by its
 // State.Started.
 type supervisor struct {
+	node *Node
+
 	mu       sync.Mutex
 	active   bool      // a fault has ended the server at least once
 	retried  time.Time // the last run that the supervisor started itself
@@ -61,15 +63,14 @@ type supervisor struct {
 	noted    bool      // the report says that the node was started again
 }
 
-// isSupervised reports whether the node's server is started again if it exits because it cannot join. The supervisor's lock must be held.
-func (n *Node) isSupervised() bool { return n.supervisor.active || n.cluster.spec.GaveUpJoining != nil }
+// applies reports whether the node's server is started again if it exits because it cannot join. The supervisor's lock must be held.
+func (s *supervisor) applies() bool { return s.active || s.node.cluster.spec.GaveUpJoining != nil }
 
 // willRetry reports whether a run that has ended may still be followed by another.
-func (n *Node) willRetry(run time.Time) bool {
-	s := &n.supervisor
+func (s *supervisor) willRetry(run time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return n.isSupervised() && !s.crashed.Equal(run)
+	return s.applies() && !s.crashed.Equal(run)
 }
 
 // reportExit reports the end of one of the node's processes.
@@ -77,18 +78,17 @@ func (n *Node) willRetry(run time.Time) bool {
 // A joiner gets the arguments for joining at every start, because some servers need them to be part of a cluster at all. Many exit if
 // their request fails, which is no bug while a fault keeps the founder away. Such a joiner is started again, as a service manager
 // would do. So is a server that [Spec].GaveUpJoining recognizes.
-func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
-	c := n.cluster
-	processes := n.made()
-	if !n.isJoiner() && c.spec.GaveUpJoining == nil || len(processes) == 0 || e.Process != processes[0].name {
+func (s *supervisor) reportExit(ctx context.Context, e Exit, end harness.Event) {
+	c := s.node.cluster
+	processes := s.node.made()
+	if !s.isJoiner() && c.spec.GaveUpJoining == nil || len(processes) == 0 || e.Process != processes[0].name {
 		c.env.Event(end)
 		return
 	}
 
-	s := &n.supervisor
 	s.mu.Lock()
 	s.active = s.active || end.Kind == harness.NodeStopped
-	supervised := n.isSupervised()
+	supervised := s.applies()
 	s.mu.Unlock()
 	if !supervised || end.Kind == harness.NodeStopped {
 		c.env.Event(end)
@@ -97,14 +97,16 @@ func (n *Node) reportExit(ctx context.Context, e Exit, end harness.Event) {
 
 	state, _ := c.host.State(ctx, e.ID) // it fails only if the cluster is lost
 	if end.Kind != harness.NodeCrashed || !c.couldNotJoin(ctx, e.ID, state.Started, end.Log) {
-		n.giveUp(state.Started, end)
+		s.giveUp(state.Started, end)
 		return
 	}
-	c.watching.Go(func() { n.rejoin(ctx, state.Started, end) })
+	c.watching.Go(func() { s.rejoin(ctx, state.Started, end) })
 }
 
 // isJoiner reports whether the node gets arguments for joining the founder at every start.
-func (n *Node) isJoiner() bool { return n.cluster.spec.Admit != nil && n != n.cluster.nodes[0] }
+func (s *supervisor) isJoiner() bool {
+	return s.node.cluster.spec.Admit != nil && s.node != s.node.cluster.nodes[0]
+}
 
 // couldNotJoin reports whether a run of a server has ended because it could not join the cluster.
 func (c *Cluster) couldNotJoin(ctx context.Context, id string, run time.Time, excerpt string) bool {
@@ -131,10 +133,10 @@ func (c *Cluster) blamesJoin(log string) bool {
 func isFailure(excerpt string) bool { return nodelog.KindOf(excerpt) != nodelog.NoFailure }
 
 // rejoin starts a joiner again after a run that could not join, unless that has happened too often.
-func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
-	reachable := n.reachesFounder(ctx)
+func (s *supervisor) rejoin(ctx context.Context, run time.Time, end harness.Event) {
+	n := s.node
+	reachable := s.reachesFounder(ctx)
 
-	s := &n.supervisor
 	s.mu.Lock()
 	if !reachable || !s.retried.Equal(run) {
 		s.failures = 0
@@ -146,12 +148,12 @@ func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
 	s.mu.Unlock()
 
 	if exhausted {
-		n.giveUp(run, end)
+		s.giveUp(run, end)
 		return
 	}
 	if !noted {
 		what := "rejoin the cluster"
-		if n.isJoiner() {
+		if s.isJoiner() {
 			what = "join " + n.cluster.nodes[0].name + " after a restart"
 		}
 		n.note("%s exited because it could not %s; capsize starts it again until it can", n.name, what)
@@ -167,7 +169,7 @@ func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
 	}
 	if err := n.start(ctx); err != nil {
 		if ctx.Err() == nil {
-			n.giveUp(run, end)
+			s.giveUp(run, end)
 		}
 		return
 	}
@@ -178,20 +180,22 @@ func (n *Node) rejoin(ctx context.Context, run time.Time, end harness.Event) {
 }
 
 // giveUp reports the exit of a restarted joiner, with a note if the plan may have caused it.
-func (n *Node) giveUp(run time.Time, end harness.Event) {
-	n.supervisor.mu.Lock()
-	n.supervisor.crashed = run
-	n.supervisor.mu.Unlock()
+func (s *supervisor) giveUp(run time.Time, end harness.Event) {
+	n := s.node
+	s.mu.Lock()
+	s.crashed = run
+	s.mu.Unlock()
 
 	n.cluster.env.Event(end)
-	if n.isJoiner() && end.Kind == harness.NodeCrashed && !isFailure(end.Log) {
+	if s.isJoiner() && end.Kind == harness.NodeCrashed && !isFailure(end.Log) {
 		n.note("%s was restarted with its arguments for joining; if it exited because it is already a member, "+
 			"or because %s no longer leads, the cause is the plan and not a bug", n.name, n.cluster.nodes[0].name)
 	}
 }
 
 // reachesFounder reports whether the founder runs and no partition separates it from the node.
-func (n *Node) reachesFounder(ctx context.Context) bool {
+func (s *supervisor) reachesFounder(ctx context.Context) bool {
+	n := s.node
 	founder := n.cluster.nodes[0]
 	if now, err := founder.ProcessState(ctx); err != nil || now.State != harness.Running {
 		return false

@@ -16,7 +16,7 @@ func (c *Cluster) giveUp(ctx context.Context, progress *catchup.Progress) error 
 	return progress.GiveUp(func(e harness.Event) {
 		lag, _ := errors.AsType[catchup.Lag](progress.Latest())
 		if n := c.Node(lag.Node); n != nil && lag.Complaint != nil {
-			if complaint := n.lastLogged(ctx, lag.Complaint); complaint != "" {
+			if complaint := n.logs.lastLogged(ctx, lag.Complaint); complaint != "" {
 				e.Text += " (its log says: " + complaint + ")"
 			}
 		}
@@ -25,7 +25,8 @@ func (c *Cluster) giveUp(ctx context.Context, progress *catchup.Progress) error 
 }
 
 // lastLogged returns the last match of a pattern in the end of what the server has logged since it last started, or "".
-func (n *Node) lastLogged(ctx context.Context, pattern *regexp.Regexp) string {
+func (l *nodeLogs) lastLogged(ctx context.Context, pattern *regexp.Regexp) string {
+	n := l.node
 	const searchedLines, maxLength = 100, 300
 	// The wait is over, and the harness allows only one more second.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportWait)

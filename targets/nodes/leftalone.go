@@ -17,8 +17,8 @@ type serviceFailure struct {
 }
 
 // recordFailure remembers the exit of a container that is left alone, unless the cluster is still starting.
-func (n *Node) recordFailure(end harness.Event, willRestart bool) {
-	if !n.cluster.hasStarted.Load() {
+func (r *restarts) recordFailure(end harness.Event, willRestart bool) {
+	if !r.node.cluster.hasStarted.Load() {
 		return
 	}
 	how := end.Text
@@ -26,9 +26,9 @@ func (n *Node) recordFailure(end harness.Event, willRestart bool) {
 		how += fmt.Sprintf(" after logging %q", line)
 	}
 
-	n.restarts.mu.Lock()
-	defer n.restarts.mu.Unlock()
-	n.restarts.failure = serviceFailure{count: n.restarts.failure.count + 1, how: how, isFinal: !willRestart}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failure = serviceFailure{count: r.failure.count + 1, how: how, isFinal: !willRestart}
 }
 
 // latestFailures has an entry for each container that is left alone.

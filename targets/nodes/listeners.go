@@ -94,7 +94,7 @@ func (w *portWatch) givesUp(ctx context.Context) bool {
 
 	activity, timeout := fmt.Sprint(listeners), loopbackTimeout
 	if !found.OnlyLoopback() {
-		activity += w.node.logTails(ctx).text
+		activity += w.node.logs.tails(ctx).text
 		timeout = c.spec.PortTimeout
 	}
 	if activity != w.activity {

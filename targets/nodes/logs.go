@@ -12,6 +12,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -70,13 +72,25 @@ func (d *deployment) LogSummary(ctx context.Context, node string) (string, error
 	// A crash that is being reported comes first, or its panic would be taken for a failure of a running process.
 	d.reporting.Lock()
 	defer d.reporting.Unlock()
-	return n.summarizeLogs(ctx)
+	return n.logs.summarize(ctx)
 }
 
-func (n *Node) summarizeLogs(ctx context.Context) (string, error) {
-	n.mu.Lock()
-	all, failed := n.wipedLogs, n.wipedLogsErr
-	n.mu.Unlock()
+// nodeLogs reads and saves the logs of a node's processes.
+type nodeLogs struct {
+	node     *Node
+	searched atomic.Bool // see reportEarlierFailures
+
+	mu sync.Mutex // guards what follows
+	// The summary of the logs of the processes that wipes have removed, and why it is incomplete.
+	wipedLogs    string
+	wipedLogsErr error
+}
+
+func (l *nodeLogs) summarize(ctx context.Context) (string, error) {
+	n := l.node
+	l.mu.Lock()
+	all, failed := l.wipedLogs, l.wipedLogsErr
+	l.mu.Unlock()
 
 	for _, p := range n.made() {
 		if p.helper {
@@ -89,13 +103,13 @@ func (n *Node) summarizeLogs(ctx context.Context) (string, error) {
 	return all, failed
 }
 
-// keepLogs saves the logs of processes that are about to be removed, and keeps their summary.
-func (n *Node) keepLogs(ctx context.Context) {
-	summary, err := n.summarizeLogs(ctx)
-	n.mu.Lock()
-	n.wipedLogs, n.wipedLogsErr = summary, err
-	n.mu.Unlock()
-	n.saveLogs(ctx)
+// keep saves the logs of processes that are about to be removed, and keeps their summary.
+func (l *nodeLogs) keep(ctx context.Context) {
+	summary, err := l.summarize(ctx)
+	l.mu.Lock()
+	l.wipedLogs, l.wipedLogsErr = summary, err
+	l.mu.Unlock()
+	l.save(ctx)
 }
 
 // logTail returns the last lines of a process's log, indented for an error message.
@@ -171,13 +185,13 @@ func printable(text string) string {
 	}, nodelog.WithoutColors(text))
 }
 
-// logTails returns the last log lines of the processes of the node. Those of the server come last, where a short
+// tails returns the last log lines of the processes of the node. Those of the server come last, where a short
 // report still has them.
-func (n *Node) logTails(ctx context.Context) quotedLog {
+func (l *nodeLogs) tails(ctx context.Context) quotedLog {
 	var all []string
 	hasLines := false
-	for i, p := range slices.Backward(n.made()) {
-		switch tail := n.cluster.logTail(ctx, p.id); {
+	for i, p := range slices.Backward(l.node.made()) {
+		switch tail := l.node.cluster.logTail(ctx, p.id); {
 		case tail.text != noLog:
 			all = append(all, fmt.Sprintf("  last lines of the %s log:\n%s", p.name, tail.text))
 			hasLines = hasLines || tail.hasLines
@@ -191,9 +205,10 @@ func (n *Node) logTails(ctx context.Context) quotedLog {
 // saveLimit is how long saving the logs of one node may take.
 const saveLimit = 10 * time.Second
 
-// saveLogs appends the logs of the node's processes to files in the folder of the run, one for each process. Errors
+// save appends the logs of the node's processes to files in the folder of the run, one for each process. Errors
 // are only logged: a missing log is no reason to fail a run.
-func (n *Node) saveLogs(ctx context.Context) {
+func (l *nodeLogs) save(ctx context.Context) {
+	n := l.node
 	if n.cluster.env.NodeDir == nil {
 		return
 	}

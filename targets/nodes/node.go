@@ -23,16 +23,19 @@ type Node struct {
 	place   Place
 	route   route
 
-	supervisor  supervisor
-	restarts    restarts
-	lifecycle   lifecycle
-	addresses   []netip.Addr // in all its networks; only in a Compose project
-	health      healthChecks
-	hasListened atomic.Bool // see settle
-	commanding  actionLock  // held while a command of capsize's own runs beside the processes
-	commands    commands
-	isSpooled   atomic.Bool // its agent collects assertions
-	taking      actionLock  // held while assertions are taken from the agent, so that they stay in order
+	// The parts, each of which refers back to the node. The first four matter only in a Compose project.
+	lifecycle  lifecycle
+	restarts   restarts
+	health     healthChecks
+	commands   commands
+	supervisor supervisor
+	storage
+	surveys    surveys
+	logs       nodeLogs
+	assertions assertionFeed
+
+	addresses  []netip.Addr // in all its networks; only in a Compose project
+	commanding actionLock   // held while a command of capsize's own runs beside the processes
 
 	machine   injector.Machine
 	simulated injector.SimulatedFaults // nil unless the host is a simulator
@@ -40,7 +43,6 @@ type Node struct {
 	acting  actionLock // held during an action on the processes
 	down    atomic.Bool
 	isOff   atomic.Bool // since a power loss, no process has started
-	keptAll atomic.Bool // the last power loss has left the disks as they were
 	leaving atomic.Bool // its removal from the membership has begun, but is not confirmed
 	ended   sync.Map    // has the names of the processes that were ended alone
 	forced  sync.Map    // has the names of the processes that were killed because they outlasted a stop
@@ -53,18 +55,26 @@ type Node struct {
 	restarted sync.Map
 
 	upgraded atomic.Bool
-	searched atomic.Bool // see reportEarlierFailures
-	failures diskFailures
 	kills    unreportedKills
-	surveys  surveys
 
 	mu        sync.Mutex // guards what follows
 	processes []process
 	server    Process // as it was last created
 	kept      map[string]io.Closer
-	// The summary of the logs of the processes that wipes have removed, and why it is incomplete.
-	wipedLogs    string
-	wipedLogsErr error
+}
+
+func newNode(name string, cluster *Cluster) *Node {
+	n := &Node{name: name, cluster: cluster}
+	n.lifecycle.node = n
+	n.restarts.node = n
+	n.health.node = n
+	n.commands.node = n
+	n.supervisor.node = n
+	n.storage.node = n
+	n.surveys.node = n
+	n.logs.node = n
+	n.assertions.node = n
+	return n
 }
 
 // process is a [Process] that the host has made.
@@ -242,7 +252,7 @@ func (n *Node) Kill(ctx context.Context) error {
 // Restart returns, and the container starts later.
 func (n *Node) Restart(ctx context.Context) error {
 	if n.container() != nil {
-		return n.restartContainer(ctx)
+		return n.lifecycle.restart(ctx)
 	}
 	return n.startNow(ctx)
 }
@@ -282,7 +292,7 @@ func (n *Node) startAll(ctx context.Context, processes ...process) error {
 			return fmt.Errorf("cannot start process %s on %s: %w", p.name, n.name, err)
 		}
 		if started && p == n.made()[0] {
-			n.watchForService()
+			n.restarts.watchForService()
 		}
 		if started && !reported && !slices.Contains(n.cluster.leftAlone, n) {
 			n.cluster.env.Event(harness.Event{Kind: harness.NodeStarted, Node: n.name})
@@ -317,7 +327,7 @@ func (n *Node) Pause(ctx context.Context) error {
 
 // Resume resumes every paused process.
 func (n *Node) Resume(ctx context.Context) error {
-	return errors.Join(n.act(func(id string) error { return n.cluster.host.Resume(ctx, id) }), n.pauseCommands(ctx, false))
+	return errors.Join(n.act(func(id string) error { return n.cluster.host.Resume(ctx, id) }), n.commands.pause(ctx, false))
 }
 
 // CanSqueeze returns an error for limits that the node's processes cannot have.
@@ -334,7 +344,7 @@ func (n *Node) Squeeze(ctx context.Context, s harness.Squeeze) error {
 		return err
 	}
 	if s.Memory > 0 {
-		n.reportEarlierFailures(ctx)
+		n.logs.reportEarlierFailures(ctx)
 	}
 	return n.act(func(id string) error { return n.cluster.host.Limit(ctx, id, s) })
 }

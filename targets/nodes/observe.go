@@ -23,9 +23,9 @@ func (n *Node) Observe(ctx context.Context) (project.Observation, error) {
 
 	listeners := ofServers(sockets.Listeners)
 	seen := project.Observation{
-		HasExited: !now.Running && !n.restartsAfter(now),
+		HasExited: !now.Running && !n.restarts.follows(now),
 		ExitCode:  now.ExitCode,
-		Restarts:  n.restartCount(),
+		Restarts:  n.restarts.performed(),
 		Listeners: listeners,
 		Ports:     listening.Reachable(listeners),
 	}
@@ -52,5 +52,5 @@ func (n *Node) Explain(ctx context.Context, err error) error {
 	if exited := n.checkCrashed(ctx); exited != nil {
 		return exited
 	}
-	return withLog{err, n.logTails(ctx)}
+	return withLog{err, n.logs.tails(ctx)}
 }

@@ -41,7 +41,8 @@ func TestOnlyTheFirstClientWaitsForAnUnreachablePeer(t *testing.T) {
 		d, _ := newDeployment(host, harness.Env{}, []Role{{Nodes: Names(3)}})
 		c := d.roles[0]
 		defer c.unwatch()
-		n := &Node{name: "n1", cluster: c, place: Place{Addresses: map[int]string{router.ControlPort: "router"}}}
+		n := newNode("n1", c)
+		n.place = Place{Addresses: map[int]string{router.ControlPort: "router"}}
 
 		for _, wait := range []time.Duration{500 * time.Millisecond, 0} {
 			began := time.Now()

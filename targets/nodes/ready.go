@@ -46,7 +46,7 @@ func (c *Cluster) waitReady(ctx context.Context) error {
 		if err := c.spec.Form(ctx, c); errors.As(err, new(withLog)) || errors.Is(err, harness.ErrRefused) {
 			return err
 		} else if err != nil {
-			return withLog{fmt.Errorf("cannot form the cluster: %w", err), c.nodes[0].logTails(ctx)}
+			return withLog{fmt.Errorf("cannot form the cluster: %w", err), c.nodes[0].logs.tails(ctx)}
 		}
 	}
 	if err := c.ready(ctx, c.checkReady); err != nil || !c.spec.LeaderOptional {
@@ -180,7 +180,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			return died
 		}
 		if ports.givesUp(ctx) {
-			return withLog{ports.elsewhere, n.logTails(ctx)}
+			return withLog{ports.elsewhere, n.logs.tails(ctx)}
 		}
 		if time.Since(told) > patience {
 			first, _, _ := strings.Cut(printable(progress.Latest().Error()), "\n")
@@ -192,7 +192,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 			if ports.elsewhere != nil {
 				why = ports.elsewhere
 			}
-			return withLog{unreadyError{n.name, why}, n.logTails(ctx)}
+			return withLog{unreadyError{n.name, why}, n.logs.tails(ctx)}
 		}
 	}
 }
@@ -201,7 +201,7 @@ func (n *Node) Until(ctx context.Context, request func(context.Context, *Node) e
 func (n *Node) checkCrashed(ctx context.Context) error {
 	for i, p := range n.made() {
 		now, err := n.cluster.host.State(ctx, p.id)
-		if i == 0 && (n.willRetry(now.Started) || n.restartsAfter(now)) {
+		if i == 0 && (n.supervisor.willRetry(now.Started) || n.restarts.follows(now)) {
 			continue
 		}
 		if err == nil && !now.Running && !now.Started.IsZero() {

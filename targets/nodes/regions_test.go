@@ -28,7 +28,9 @@ func TestOnlyConnectionsToOtherRegionsAreDelayed(t *testing.T) {
 		defer c.unwatch()
 		c.nodes = nil
 		for _, name := range Names(3) {
-			c.nodes = append(c.nodes, &Node{name: name, cluster: c, place: Place{Addresses: map[int]string{80: name}}})
+			n := newNode(name, c)
+			n.place = Place{Addresses: map[int]string{80: name}}
+			c.nodes = append(c.nodes, n)
 		}
 		d.allNodes = c.nodes
 

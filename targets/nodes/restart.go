@@ -22,6 +22,8 @@ const (
 
 // restarts is what the restart policy of a node has done.
 type restarts struct {
+	node *Node
+
 	mu           sync.Mutex
 	count        int
 	failedStarts int  // in a row
@@ -32,65 +34,65 @@ type restarts struct {
 	failure serviceFailure // the latest, if the container is left alone
 }
 
-// restartsAfter reports whether the node's server starts again after this exit, by its policy or because a restart is waiting.
-func (n *Node) restartsAfter(exit State) bool {
-	return n.isInPhase(beforeStart) || n.policyApplies(exit)
+// follows reports whether the node's server starts again after this exit, by its policy or because a restart is waiting.
+func (r *restarts) follows(exit State) bool {
+	return r.node.lifecycle.isInPhase(beforeStart) || r.applies(exit)
 }
 
-func (n *Node) policyApplies(exit State) bool {
-	c := n.container()
+func (r *restarts) applies(exit State) bool {
+	c := r.node.container()
 	if c == nil {
 		return false
 	}
-	r := &n.restarts
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isHopeless := !n.cluster.hasStarted.Load() && r.failedStarts >= maxFailedStarts
+	isHopeless := !r.node.cluster.hasStarted.Load() && r.failedStarts >= maxFailedStarts
 	return c.Restart.Applies(exit.ExitCode, r.count) && !isHopeless
 }
 
-// reportContainerExit reports the end of a container's server, and applies its restart policy.
+// reportExit reports the end of a container's server, and applies its restart policy.
 //
 // Many projects rely on the policy to retry a server until what it needs is there. So an orderly exit before the server has been ready is
 // no crash. If it never becomes ready, the cluster has not recovered.
-func (n *Node) reportContainerExit(ctx context.Context, e Exit, end harness.Event) {
-	if end.Kind != harness.NodeStopped && n.isInPhase(afterStart) {
-		n.abortComeback() // outside a container, a hook would outlive the server
+func (r *restarts) reportExit(ctx context.Context, e Exit, end harness.Event) {
+	n := r.node
+	if end.Kind != harness.NodeStopped && n.lifecycle.isInPhase(afterStart) {
+		n.lifecycle.abortComeback() // outside a container, a hook would outlive the server
 	}
 
 	if n.hasExited(ctx) { // otherwise the commands belong to its next start
-		n.killCommands(ctx)
+		n.commands.kill(ctx)
 	}
 
 	isMember := n.container().IsMember
-	willRestart := end.Kind != harness.NodeStopped && n.policyApplies(State{ExitCode: e.Code})
+	willRestart := end.Kind != harness.NodeStopped && r.applies(State{ExitCode: e.Code})
 	const firstSignalCode = 128
 	isOrderly := e.Code < firstSignalCode && !isFailure(end.Log)
 
 	switch {
 	case !isMember && e.Code != 0:
-		n.noteOnce("%s, which is left alone, has exited with %s", n.name, end.Text)
-		n.recordFailure(end, willRestart)
+		r.noteOnce("%s, which is left alone, has exited with %s", n.name, end.Text)
+		r.recordFailure(end, willRestart)
 	case !isMember:
 	case !willRestart:
 		end.IsClean = end.Kind == harness.NodeCrashed && e.Code == 0
-		n.reportExit(ctx, e, end)
-	case isOrderly && !n.hasServed(), isOrderly && n.gaveUpJoining(ctx, e, end):
-		n.setLastFailure(lastLine(end.Log))
-		n.noteOnce("%s exited with code %d before it was ready, and was started again by its restart policy", n.name, e.Code)
+		n.supervisor.reportExit(ctx, e, end)
+	case isOrderly && !r.isServing(), isOrderly && r.gaveUpJoining(ctx, e, end):
+		r.setLastFailure(lastLine(end.Log))
+		r.noteOnce("%s exited with code %d before it was ready, and was started again by its restart policy", n.name, e.Code)
 	default:
 		end.WillRestart = true
 		end.IsClean = e.Code == 0
 		n.cluster.env.Event(end)
 	}
 	if willRestart {
-		n.cluster.watching.Go(func() { n.restartByPolicy(ctx) })
+		n.cluster.watching.Go(func() { r.perform(ctx) })
 	}
 }
 
 // gaveUpJoining reports whether the server has exited in order to join its cluster again, which Spec.GaveUpJoining recognizes.
-func (n *Node) gaveUpJoining(ctx context.Context, e Exit, end harness.Event) bool {
-	c := n.cluster
+func (r *restarts) gaveUpJoining(ctx context.Context, e Exit, end harness.Event) bool {
+	c := r.node.cluster
 	if c.spec.GaveUpJoining == nil {
 		return false
 	}
@@ -98,15 +100,14 @@ func (n *Node) gaveUpJoining(ctx context.Context, e Exit, end harness.Event) boo
 	return c.couldNotJoin(ctx, e.ID, state.Started, end.Log)
 }
 
-func (n *Node) setLastFailure(line string) {
-	n.restarts.mu.Lock()
-	defer n.restarts.mu.Unlock()
-	n.restarts.lastFailure = line
+func (r *restarts) setLastFailure(line string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lastFailure = line
 }
 
-// explainRestarts replaces the error of a readiness check if the server is in a loop of restarts, which the client's error does not show.
-func (n *Node) explainRestarts(err error) error {
-	r := &n.restarts
+// explain replaces the error of a readiness check if the server is in a loop of restarts, which the client's error does not show.
+func (r *restarts) explain(err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	const loop = 3 // failed starts in a row
@@ -121,30 +122,30 @@ func lastLine(log string) string {
 	return printable(log[strings.LastIndexByte(log, '\n')+1:])
 }
 
-func (n *Node) restartCount() int {
-	n.restarts.mu.Lock()
-	defer n.restarts.mu.Unlock()
-	return n.restarts.count
+func (r *restarts) performed() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.count
 }
 
-func (n *Node) hasServed() bool {
-	n.restarts.mu.Lock()
-	defer n.restarts.mu.Unlock()
-	return n.restarts.hasServed
+func (r *restarts) isServing() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.hasServed
 }
 
-func (n *Node) noteOnce(format string, args ...any) {
-	n.restarts.mu.Lock()
-	isNoted := n.restarts.isNoted
-	n.restarts.isNoted = true
-	n.restarts.mu.Unlock()
+func (r *restarts) noteOnce(format string, args ...any) {
+	r.mu.Lock()
+	isNoted := r.isNoted
+	r.isNoted = true
+	r.mu.Unlock()
 	if !isNoted {
-		n.note(format, args...)
+		r.node.note(format, args...)
 	}
 }
 
-func (n *Node) restartByPolicy(ctx context.Context) {
-	r := &n.restarts
+func (r *restarts) perform(ctx context.Context) {
+	n := r.node
 	r.mu.Lock()
 	delay := min(firstRestartDelay<<min(r.failedStarts, maxFailedStarts), longestRestartDelay)
 	r.mu.Unlock()
@@ -167,31 +168,31 @@ func (n *Node) restartByPolicy(ctx context.Context) {
 }
 
 // watchForService finds out when a member that has a restart policy is ready. It is called whenever its server has started.
-func (n *Node) watchForService() {
+func (r *restarts) watchForService() {
+	n := r.node
 	if c := n.container(); c == nil || !c.IsMember || !c.Restart.AfterFailure {
 		return
 	}
-	n.setServed(false)
+	r.setServed(false)
 
 	ctx := n.cluster.running
 	go func() {
 		for harness.Wait(ctx, containerPollInterval) && !n.hasExited(ctx) {
-			if n.cluster.hasStarted.Load() && n.isReady(ctx) {
-				n.setServed(true)
+			if n.cluster.hasStarted.Load() && r.isReady(ctx) {
+				r.setServed(true)
 				return
 			}
 		}
 	}()
 }
 
-func (n *Node) isReady(ctx context.Context) bool {
+func (r *restarts) isReady(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
-	return n.cluster.checkReady(ctx, n) == nil
+	return r.node.cluster.checkReady(ctx, r.node) == nil
 }
 
-func (n *Node) setServed(hasServed bool) {
-	r := &n.restarts
+func (r *restarts) setServed(hasServed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hasServed = hasServed

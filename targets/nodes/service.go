@@ -35,7 +35,7 @@ func (n *Node) Exec(ctx context.Context, command ...string) (output string, code
 		hook.Env = map[string]string{server.CommandVariable: "1"}
 	}
 
-	output, code, err = n.runHook(ctx, hook)
+	output, code, err = n.lifecycle.runHook(ctx, hook)
 	if (err != nil || code != 0) && ctx.Err() == nil && n.hasStoppedSince(ctx, before) {
 		return output, 0, testcommand.ErrInterrupted
 	}

@@ -24,7 +24,7 @@ func (n *Node) Terminate(ctx context.Context) error {
 
 func (n *Node) terminate(ctx context.Context, p process) error {
 	if n.container() != nil && n.isServer(p.id) {
-		n.prepareStop(ctx)
+		n.lifecycle.prepareStop(ctx)
 	}
 	stop := func(ctx context.Context) bool { return n.cluster.host.End(ctx, p.id, "TERM") == nil }
 	kill := func(ctx context.Context) error {

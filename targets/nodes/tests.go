@@ -37,7 +37,7 @@ func (r testRunner) Run(ctx context.Context, c testcommand.Command) (exit testco
 		if err != nil {
 			ending = "did not finish"
 		}
-		if failed := n.appendToLog("tests", fmt.Sprintf("[capsize: %s %s]\n%s", c.Name, ending, exit.Output)); failed != nil {
+		if failed := n.lifecycle.appendToLog("tests", fmt.Sprintf("[capsize: %s %s]\n%s", c.Name, ending, exit.Output)); failed != nil {
 			r.env.Log.Warn("cannot save the output of a test", "node", n.name, "error", failed)
 		}
 	}
@@ -52,7 +52,7 @@ func (r testRunner) Run(ctx context.Context, c testcommand.Command) (exit testco
 // awaitOwnExit waits for a container whose own program is the test.
 func (n *Node) awaitOwnExit(ctx context.Context) (testcommand.Exit, error) {
 	for ctx.Err() == nil {
-		if now, hasEnded := n.finalState(ctx); hasEnded {
+		if now, hasEnded := n.lifecycle.finalState(ctx); hasEnded {
 			log, err := n.cluster.summarizeLog(ctx, n.made()[0].id, now.Started)
 			return testcommand.Exit{Code: now.ExitCode, Output: log}, err
 		}

@@ -17,7 +17,7 @@ func TestTheWaitForAFormerPrimaryIsBounded(t *testing.T) {
 			began := time.Now()
 			var notes string
 			c := &Cluster{deployment: &deployment{}}
-			c.nodes = []*Node{{cluster: c}}
+			c.nodes = []*Node{newNode("", c)}
 			c.env.Event = func(e harness.Event) { notes += e.Text }
 			c.spec.Rejoined = func(context.Context, *Cluster) error {
 				if time.Since(began) < needs {

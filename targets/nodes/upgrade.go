@@ -58,7 +58,7 @@ func (n *Node) Upgrade(ctx context.Context) error {
 	if host, keeps := n.cluster.host.(tempKeeper); keeps {
 		remove = host.RetireProcess
 	}
-	n.keepLogs(ctx)
+	n.logs.keep(ctx)
 	old := n.made()
 	n.mu.Lock()
 	n.processes = nil // so that nobody asks for the state of a process that is being removed

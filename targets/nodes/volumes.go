@@ -81,23 +81,24 @@ func (m agentMachine) ForgetSharedWrites(ctx context.Context) (int64, error) {
 }
 
 // sharedMounts returns the mounts that the node and another member can write.
-func (n *Node) sharedMounts() []project.Mount {
-	if c := n.container(); c != nil {
-		return n.cluster.spec.Project.SharedMounts(c)
+func (s *storage) sharedMounts() []project.Mount {
+	if c := s.node.container(); c != nil {
+		return s.node.cluster.spec.Project.SharedMounts(c)
 	}
 	return nil
 }
 
 // isLastToShare reports whether no later member can write to a shared store.
-func (n *Node) isLastToShare(store *project.Store) bool {
-	all := n.cluster.allNodes
-	return !slices.ContainsFunc(all[slices.Index(all, n)+1:], func(later *Node) bool {
+func (s *storage) isLastToShare(store *project.Store) bool {
+	all := s.node.cluster.allNodes
+	return !slices.ContainsFunc(all[slices.Index(all, s.node)+1:], func(later *Node) bool {
 		return slices.ContainsFunc(later.sharedMounts(), func(m project.Mount) bool { return m.Store == store })
 	})
 }
 
 // explainShared says why most disk faults do not reach a shared path of the node, and what to change.
-func (n *Node) explainShared(path string) string {
+func (s *storage) explainShared(path string) string {
+	n := s.node
 	remedy := "give each member a volume of its own"
 	if m, _ := n.container().MountOf(path); n.cluster.spec.Project.CanSeparate(n.container(), m.Target) {
 		remedy = fmt.Sprintf(`name %s in "data" to give each member its own copy`, m.Target)

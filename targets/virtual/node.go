@@ -237,3 +237,17 @@ func (n *Node) diskNow() *Disk {
 	defer n.cluster.lock()()
 	return n.disk
 }
+
+// Faults find what a node can do by type assertions, so a lost method would compile.
+var _ interface {
+	harness.Node
+	harness.Killer
+	harness.Stopper
+	harness.Pauser
+	harness.ProcessInspector
+	harness.ClockShifter
+	harness.DiskFiller
+	harness.DiskHanger
+	harness.DiskWiper
+	harness.RefusalCounter
+} = (*Node)(nil)
