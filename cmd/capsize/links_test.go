@@ -42,7 +42,6 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	followLinks(t, root+"/cmd/cli/testdata/released/addresses.txt", mention, root)
 }
 
 // followLinks checks the matches of a pattern in a file, which are relative to a directory.

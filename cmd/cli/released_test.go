@@ -41,8 +41,8 @@ func keeps(t *testing.T, list string, lines []string) (added []string) {
 	known := releasedLines(t, list)
 	for _, line := range known {
 		if !slices.Contains(lines, line) {
-			t.Errorf("no longer so, though people rely on it:\n  %s\nKeep it, under its old name too if it has a new one. If it was "+
-				"wrong, correct this line of cmd/cli/%s by hand, and say why in the commit.", line, filepath.ToSlash(path))
+			t.Errorf("no longer so, though people rely on it:\n  %s\nKeep it. If users gain from the change, put its upgrade step "+
+				"into CHANGELOG.md, correct this line of cmd/cli/%s by hand, and say why in the commit.", line, filepath.ToSlash(path))
 		}
 	}
 	added = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(known, line) })

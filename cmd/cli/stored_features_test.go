@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 	"github.com/capsize-dev/capsize/internal/nightly/nights"
@@ -240,4 +241,30 @@ func isAcceptedUnderAFault(night nights.Night, f nights.Failure) bool {
 		}
 	}
 	return false
+}
+
+func TestStoredRulesControlsAndAssertionsAreFoundAgain(t *testing.T) {
+	for file, keys := range map[string][]string{
+		store.RunFile:     {`"control"`, `"tests"`},
+		store.ResultsFile: {`"rules"`},
+	} {
+		for _, key := range keys {
+			for _, dir := range storedRunsWith(t, file, key) {
+				decodesWhole[harness.RunInfo](t, filepath.Join(dir, store.RunFile))
+				decodesWhole[harness.Event](t, filepath.Join(dir, store.EventsFile))
+
+				before, err := harness.ReadResults(dir)
+				printed, _ := command(t, "check", dir, "--json")
+				after := decoded[harness.Results](t, printed)
+				if want := nights.ObservationsOf(before); err != nil || !slices.Equal(nights.ObservationsOf(after), want) {
+					t.Errorf("%s has the outcomes %+v, want %+v (%v)", dir, nights.ObservationsOf(after), want, err)
+				}
+				for _, rule := range before.Rules {
+					if !slices.ContainsFunc(after.Rules, func(r record.RuleResult) bool { return r.ID == rule.ID }) {
+						t.Errorf("%s is no longer decided by the rule %s", dir, rule.ID)
+					}
+				}
+			}
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -225,14 +226,17 @@ func TestStoredExplanations(t *testing.T) {
 	}
 }
 
-// decodesWhole fails unless a file is a sequence of JSON values whose keys are all fields of T.
+// migratedKeys matches the keys that no type has, because a migration reads them.
+var migratedKeys = regexp.MustCompile(`,\s*"former_crash": ?"(\\.|[^"\\])*"`)
+
+// decodesWhole fails unless a file is a sequence of JSON values whose keys are all fields of T, or are migrated.
 func decodesWhole[T any](t *testing.T, path string) {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil || len(text) == 0 {
 		t.Fatalf("%s is missing or empty (%v)", path, err)
 	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder := json.NewDecoder(bytes.NewReader(migratedKeys.ReplaceAll(text, nil)))
 	decoder.DisallowUnknownFields()
 	for decoder.More() {
 		if err := decoder.Decode(new(T)); err != nil {

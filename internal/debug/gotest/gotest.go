@@ -116,11 +116,10 @@ func isOwn() bool {
 func regressionTest(s repro.KnownViolation, pkg string, own bool, seeds int) ([]byte, error) {
 	s.Plan.Require = harness.Needs{Guarantees: s.Results.Require.Guarantees, Survivals: s.Results.Require.Survivals}.String()
 	s.Plan.Program = "" // the test is another program
-	setup := testSetup{parts: "catalogue.Parts() // the catalogue that main passes to cli.Main"}
+	setup := setupOf(s.Plan)
 	if own {
 		pkg = "main"
-	} else {
-		setup = setupOf(s.Plan)
+		setup = ownSetupOf(s.Plan)
 	}
 
 	var text bytes.Buffer

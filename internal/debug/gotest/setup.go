@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/series/pool"
 	"github.com/capsize-dev/capsize/internal/series/runner"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
+	"github.com/capsize-dev/capsize/targets"
 )
 
 const modulePath = "github.com/capsize-dev/capsize"
@@ -58,7 +59,7 @@ func setupOf(p plans.Plan) testSetup {
 		fields = append(fields, "Program: program.Target")
 	}
 
-	targets := ""
+	list := ""
 	for _, product := range products {
 		pkg := "targets/" + product
 		if product == "raft" && p.Runtime == harness.ContainerRuntime {
@@ -66,18 +67,31 @@ func setupOf(p plans.Plan) testSetup {
 			pkg += "/raftcontainers"
 		}
 		s.imports = append(s.imports, pkg)
-		if list := path.Base(pkg) + ".Targets()"; targets == "" {
-			targets = list
+		if own := path.Base(pkg) + ".Targets()"; list == "" {
+			list = own
 		} else {
-			targets = "append(" + targets + ", " + list + "...)"
+			list = "append(" + list + ", " + own + "...)"
 		}
 	}
-	if targets != "" {
-		fields = slices.Insert(fields, 0, "Targets: "+targets)
+	if list != "" {
+		fields = slices.Insert(fields, 0, "Targets: "+list)
 	}
 
 	s.parts = "plans.Parts{" + strings.Join(fields, ", ") + "}"
 	s.addServices(p, products)
+	return s
+}
+
+// ownSetupOf returns the setup for a test beside a main package that has its own catalogue.
+func ownSetupOf(p plans.Plan) testSetup {
+	s := testSetup{parts: "catalogue.Parts() // the catalogue that main passes to cli.Main"}
+
+	// A test does not call cli.Main, which would serve the nodes. Those of the program's own targets are its business.
+	isBuiltIn := func(t harness.Target) bool { return packageOf(t.Name()) == packageOf(p.Target) }
+	if p.IsProgram() || slices.ContainsFunc(targets.All(), isBuiltIn) {
+		s.imports = []string{"targets", "targets/local"}
+		s.init = "local.Main(targets.Services())"
+	}
 	return s
 }
 

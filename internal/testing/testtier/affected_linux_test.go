@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,12 +14,14 @@ import (
 const (
 	alwaysSelected  = "cmd/capsize "
 	basicDatastores = alwaysSelected + "targets/etcd targets/redis "
-	verdictPackages = "checkers harness/consistency harness/record internal/judge internal/judge/rules "
-	verdictSuites   = basicDatastores + verdictPackages +
+	verdictSuites   = basicDatastores +
 		"workloads harness targets/lww targets/raft cmd/capsize/internal/brokensystems cmd/capsize/internal/quirks "
+	judgePackages  = "internal/judge internal/judge/rules "
 	reportPackages = "internal/report internal/report/runreport "
-	corePackages   = verdictSuites + reportPackages + "internal/host/store nemesis internal/datastore/sqlclient "
-	allPackages    = corePackages + "targets/nats targets/postgres"
+	corePackages   = verdictSuites + judgePackages + reportPackages + "checkers harness/record harness/plans nemesis " +
+		"internal/host/store internal/simulation/lockstep internal/nightly internal/compare " +
+		"internal/datastore/sqlclient targets/program "
+	allPackages = corePackages + "targets/nats targets/postgres"
 )
 
 const (
@@ -31,7 +34,7 @@ const createMiniature = `
 go mod init example.com/miniature
 for dir in ` + allPackages + `; do mkdir -p $dir && echo 'package p' >$dir/p.go; done
 for dir in targets/{etcd,redis,nats,postgres}/testdata; do mkdir $dir && touch $dir/suite.yaml; done
-echo 'import _ "example.com/miniature/targets/sqlclient"' >>targets/postgres/p.go
+echo 'import _ "example.com/miniature/internal/datastore/sqlclient"' >>targets/postgres/p.go
 edit() { for file; do mkdir -p "$(dirname $file)" && echo >>$file; done; }
 edit README.md docs/tutorial.md
 git init
@@ -49,34 +52,33 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"an untracked file", "edit targets/nats/testdata/new", "release", basicDatastores + "targets/nats"},
 		{"a commit", "edit targets/nats/p.go; git commit -am change", "release", basicDatastores + "targets/nats"},
 
-		{"a checker", "edit checkers/p.go", "release", verdictSuites},
-		{"a guarantee", "edit harness/consistency/p.go", "release", verdictSuites},
-		{"a record", "edit harness/record/p.go", "release", verdictSuites},
-		{"the judge", "edit internal/judge/p.go", "release", verdictSuites},
-		{"a rule", "edit internal/judge/rules/p.go docs/reference/rules.md CHANGELOG.md .ci/same-changes", "release", verdictSuites},
-		{"a rule and a script", "edit internal/judge/rules/p.go cmd/cli/testdata/script/a.txtar", "release", verdictSuites + "scripts"},
-
+		{"a checker", "edit checkers/p.go", "release", verdictSuites + "checkers"},
+		{"a record", "edit harness/record/p.go", "release", verdictSuites + "harness/record"},
+		{"a fault", "edit nemesis/p.go", "release", verdictSuites + "nemesis"},
+		{"a rule", "edit internal/judge/rules/p.go docs/reference/rules.md .ci/same-changes", "release", verdictSuites + judgePackages},
+		{"a script", "edit cmd/cli/testdata/script/a.txtar", "release", alwaysSelected + "scripts"},
+		{"a plan key", "edit harness/plans/p.go", "release", alwaysSelected + "harness/plans targets/program scripts manual"},
+		{"a comparison", "edit internal/compare/p.go", "release", alwaysSelected + "internal/compare scripts"},
+		{"a night", "edit internal/nightly/p.go", "release", alwaysSelected + "internal/nightly cmd/capsize/internal/quirks scripts"},
+		{"a suite", "edit cmd/capsize/internal/quirks/a.yaml", "release", alwaysSelected + "cmd/capsize/internal/quirks"},
 		{"a report", "edit internal/report/runreport/p.go", "release", alwaysSelected + reportPackages + allGroups},
-		{"the style of pages", "edit internal/report/layout/page.css", "release", alwaysSelected + reportPackages + allGroups},
-		{
-			"expected reports", "edit internal/report/testdata/a.txt results/gallery/index.html results/gallery/a/b/{compare.html,comparison.json}",
-			"release", alwaysSelected + reportPackages + allGroups,
-		},
-
+		{"the gallery's pages", "edit results/gallery/a/b/compare.html", "release", alwaysSelected + reportPackages + allGroups},
 		{"a page", "edit docs/tutorial.md", "release", alwaysSelected + manualGroups},
 		{"a removed page", "git rm docs/tutorial.md", "release", alwaysSelected + manualGroups},
 		{"the README", "edit README.md", "release", alwaysSelected + manualGroups},
 		{"the guide for contributors", "edit CONTRIBUTING.md", "release", alwaysSelected + manualGroups},
-		{"all three", "edit harness/record/p.go internal/report/p.go README.md", "release", verdictSuites + reportPackages + allGroups},
-
-		{"the core", "edit nemesis/p.go", "release", corePackages},
-		{"the core and a report", "edit harness/p.go internal/report/p.go", "release", corePackages},
-		{"a name that begins like a report's", "edit harness/reporter.txt", "release", corePackages},
-		{"the harness beside the verdict", "edit internal/host/store/p.go", "release", corePackages},
-		{"an example's README", "edit targets/program/examples/README.md", "release", corePackages},
+		{"two products", "edit checkers/p.go internal/report/p.go", "release", verdictSuites + "checkers " + reportPackages + allGroups},
+		{"a move between two", "git mv nemesis/p.go checkers/q.go; echo 'package p' >nemesis/q.go", "release", verdictSuites + "checkers nemesis"},
+		{"the simulator", "edit internal/simulation/lockstep/p.go", "release", corePackages},
+		{"the ground floor", "edit internal/host/store/p.go", "release", corePackages},
+		{"a name that begins like a product's", "edit internal/reporter.txt", "release", corePackages},
 		{"a plan of the gallery", "edit results/gallery/a/repro.yaml", "release", corePackages},
-		{"a basic datastore", "edit targets/redis/p.go", "release", corePackages},
-		{"a dependency of one datastore", "edit internal/datastore/sqlclient/p.go", "release", corePackages + "targets/postgres"},
+		{"a basic datastore", "edit targets/redis/p.go", "release", basicDatastores},
+		{
+			"a dependency of one datastore", "edit internal/datastore/sqlclient/p.go",
+			"release", basicDatastores + "internal/datastore/sqlclient targets/postgres",
+		},
+		{"nothing has passed yet", "", "", allPackages},
 		{"the build of the stand-ins", "edit .ci/images", "release", allPackages},
 		{"an unknown base", "", "unknown", allPackages},
 		{"the nightly tier", "export " + nightlyVariable + "=1", "release", allPackages},
@@ -110,4 +112,24 @@ func affectedBy(t *testing.T, change, base string) []string {
 		t.Fatalf("%v\n%s", err, messages.String())
 	}
 	return slices.Sorted(strings.FieldsSeq(string(output)))
+}
+
+// A directory that has been renamed would otherwise select nothing, and CI would pass without its tests.
+func TestCISelectsOnlyDirectoriesThatExist(t *testing.T) {
+	script, err := os.ReadFile(filepath.Join(ModuleRoot(), ".ci", "affected"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(script), "\nbasic=")
+	table, _, _ = strings.Cut(strings.ReplaceAll(table, "$suites", "cmd/capsize/internal"), "\n)\n")
+
+	paths := regexp.MustCompile(`\b(cmd|harness|internal|targets)(/[a-z]+)+`).FindAllString(table, -1)
+	if len(paths) == 0 {
+		t.Fatal("found no directory, so this test looks in the wrong place")
+	}
+	for _, path := range paths {
+		if _, err := os.Stat(filepath.Join(ModuleRoot(), path)); err != nil {
+			t.Error(err)
+		}
+	}
 }

@@ -1,4 +1,5 @@
-// Package library tests where a program of another module gets the node program. capsize's own test binaries run themselves on the nodes.
+// Package library tests programs of other modules: that those of each release still work, and where they get the node
+// program. capsize's own test binaries run themselves on the nodes.
 package library
 
 import (
@@ -20,7 +21,7 @@ import (
 func TestAnotherModuleRunsWithAndWithoutGo(t *testing.T) {
 	nativetest.Need(testtier.System(t), "redis-server")
 	containerstest.Need(testtier.System(t), redis.Targets()[0])
-	module := moduletest.New(t, "../../../..")
+	module := moduletest.New(t, root)
 	withoutGo := t.TempDir()
 	server, err := exec.LookPath("redis-server")
 	err = errors.Join(err, os.Symlink(server, filepath.Join(withoutGo, "redis-server")), os.CopyFS(module, os.DirFS("testdata")))

@@ -11,8 +11,13 @@
 - {release: 5fc474b, exit: 1, dir: 5fc474b/plans, run: capsize nightly accept.yaml --runs 4 --jobs 1, prints: [Accepted in lww]}
 - {release: e81fa8e, exit: 0, dir: e81fa8e/plans, run: capsize run paced.yaml}
 - {release: e81fa8e, exit: 1, dir: e81fa8e/plans, run: capsize nightly accept-under.yaml --runs 2 --jobs 1, prints: [stale read under kill]}
+- {release: '9441045', exit: 1, dir: 9441045/plans, run: capsize nightly spelled.yaml --runs 4 --jobs 1, prints: [Accepted in lww]}
 
 # Applications
+- {release: '9441045', exit: 1, dir: 9441045/project, images: [redis], prints: [a word stays],
+   run: "capsize run tests.yaml --nemesis kill:all --time-limit 8s --runtime simulation --seed 1"}
+- {release: '9441045', exit: 1, dir: 9441045/project, images: [redis], prints: [stayed down],
+   run: "capsize run fragile.yaml --nemesis kill:db --time-limit 20s --runtime simulation --seed 1"}
 - {release: 5fc474b, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [acknowledged writes were lost],
    run: capsize run memory.compose.yaml --runtime simulation --seed 1}
 - {release: e81fa8e, exit: 1, dir: 5fc474b/inputs, images: [redis], prints: [home survives db],

@@ -1,0 +1,4 @@
+compose: fragile.compose.yaml
+rate: 3
+calls:
+  browse: GET /

@@ -1,0 +1,4 @@
+compose: once.compose.yaml
+rate: 3
+calls:
+  browse: GET /
