@@ -26,7 +26,7 @@ var seeds = flag.Int("seeds", 0, "run the whole table of planted bugs, or of mis
 var only = flag.String("bugs", "", "with -seeds, only the planted bugs or mistakes whose names match this regular expression")
 
 // where is the runtime of these runs.
-var where = flag.String("runtime", harness.VirtualRuntime, "where the nodes of planted bugs run: virtual or local")
+var where = flag.String("runtime", harness.VirtualRuntime, "where the nodes of planted bugs run: simulation or local")
 
 func TestMain(m *testing.M) {
 	if os.Getenv(capsizetest.Variable) == rigged {

@@ -50,7 +50,7 @@ func TestCommandsWithASimulatedGoServer(t *testing.T) {
 }
 
 func TestOneGoRunCommandInEveryRuntime(t *testing.T) {
-	for _, runtime := range []string{"native", "virtual", "containers"} {
+	for _, runtime := range []string{"native", "simulation", "containers"} {
 		t.Run(runtime, func(t *testing.T) {
 			nativetest.Need(testtier.System(t), "go")
 			if runtime == "containers" {

@@ -345,7 +345,7 @@ func TestMistakesAreExplained(t *testing.T) {
 
 func TestUnsupportedSystems(t *testing.T) {
 	for system, works := range map[string]bool{
-		"virtual linux amd64": true, "virtual linux arm64": true, "virtual linux riscv64": false, "virtual darwin arm64": false,
+		"simulation linux amd64": true, "simulation linux arm64": true, "simulation linux riscv64": false, "simulation darwin arm64": false,
 		"native linux riscv64": true, "native windows amd64": false, "containers darwin arm64": true,
 	} {
 		words := strings.Fields(system)

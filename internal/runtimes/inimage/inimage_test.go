@@ -56,7 +56,7 @@ func TestWhatOnlyAnEngineCanDoIsRefusedByName(t *testing.T) {
 		Containers: []*project.Container{attached("db", "back", "10.1.0.2"), attached("web", "back", "10.2.0.2")},
 	}
 
-	_, err := Check(p, "virtual")
+	_, err := Check(p, "simulation")
 	for _, want := range []string{"the simulation runtime", "enable_ipv6 (the network six)", "static addresses"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -76,7 +76,7 @@ func TestWhatAServerCanDoWithoutIsNoted(t *testing.T) {
 	}
 	hook := &project.Container{Node: "hook", Service: "hook", Limits: project.Limits{Memory: 1 << 30, Ulimits: []project.Ulimit{{Name: "nofile"}}}}
 
-	notes, err := Check(&project.Project{Containers: []*project.Container{db, hook}}, "virtual")
+	notes, err := Check(&project.Project{Containers: []*project.Container{db, hook}}, "simulation")
 	if err != nil || len(notes) != 1 {
 		t.Fatalf("got %q, %v", notes, err)
 	}
@@ -90,7 +90,7 @@ func TestWhatAServerCanDoWithoutIsNoted(t *testing.T) {
 	}
 
 	plain := &project.Container{Node: "db", Service: "db", Tmpfs: map[string]string{"/run": "mode=700"}}
-	if notes, err := Check(&project.Project{Containers: []*project.Container{plain}}, "virtual"); err != nil || notes != nil {
+	if notes, err := Check(&project.Project{Containers: []*project.Container{plain}}, "simulation"); err != nil || notes != nil {
 		t.Errorf("a project without such keys gets %q, %v", notes, err)
 	}
 }

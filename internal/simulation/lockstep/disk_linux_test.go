@@ -60,7 +60,7 @@ func TestAFullDiskRefusesWritesToAHole(t *testing.T) {
 // inBothRuntimes runs a test in simulation and with real processes. Its argument is the flag for the runtime.
 func inBothRuntimes(t *testing.T, test func(t *testing.T, runtimeFlag string)) {
 	t.Parallel()
-	for _, runtime := range []string{"virtual", "native"} {
+	for _, runtime := range []string{"simulation", "native"} {
 		t.Run(runtime, func(t *testing.T) {
 			if runtime == "native" {
 				nativetest.NeedUnplug(testtier.System(t))

@@ -1,3 +1,3 @@
-# What .ci/run installs on the host, for the native and the virtual runtime.
+# What .ci/run installs on the host, for the native runtime and the simulation.
 nightly_packages+=(rabbitmq-server)
 directories+=('/usr/lib/rabbitmq/bin')

@@ -1,3 +1,3 @@
-# What .ci/run installs on the host, for the native and the virtual runtime.
+# What .ci/run installs on the host, for the native runtime and the simulation.
 nightly_packages+=(zookeeper)
 directories+=('/usr/share/zookeeper/bin')

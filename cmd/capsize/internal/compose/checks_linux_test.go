@@ -46,11 +46,11 @@ func TestAFailedCheckIsAFindingLikeAnyOther(t *testing.T) {
 `
 	w.write("capsize.yaml", plan)
 	w.expect("capsize trust compose.yaml && capsize run", exitcode.Usage, "check in shellless: redis-cli")
-	w.expect(runChecks+"virtual", exitcode.Violation, `"no sets" failed with exit code 1 on tools`, "cmdstat_sadd:calls=", `"responds" passed 2 min`)
+	w.expect(runChecks+"simulation", exitcode.Violation, `"no sets" failed with exit code 1 on tools`, "cmdstat_sadd:calls=", `"responds" passed 2 min`)
 	w.expect("capsize check latest", exitcode.Violation, "cmdstat_sadd:calls=")
 	w.expect("capsize repro latest --allow-command", exitcode.Violation, "no sets")
 	w.write("capsize.yaml", plan+`accept: {failed check "no sets": known}`)
-	w.expect(runChecks+"virtual --runs 2", exitcode.Valid, "accepted")
+	w.expect(runChecks+"simulation --runs 2", exitcode.Valid, "accepted")
 }
 
 func TestAServiceThatKeepsFailingIsNotValid(t *testing.T) {
@@ -58,9 +58,9 @@ func TestAServiceThatKeepsFailingIsNotValid(t *testing.T) {
 	w := newWorkspace(t, "testdata/checks", "redis")
 	t.Parallel()
 	w.write("capsize.yaml", storePlan+" {responds: {store: redis-cli ping}}")
-	w.expect("TOOLS='sleep 3; echo billed twice; exit 1' "+runChecks+"virtual", exitcode.Unknown, `keeps exiting with exit code 1 after logging "billed twice"`)
-	w.expect("TOOLS='sleep 3; mkdir /tmp/once && exit 1; sleep 3600' "+runChecks+"virtual", exitcode.Valid, "has exited with exit code 1")
-	w.expect("sed -i '/restart:/d' compose.yaml && TOOLS='timeout 40 redis-server --dir /tmp; exit 1' "+runChecks+"virtual", exitcode.Unknown,
+	w.expect("TOOLS='sleep 3; echo billed twice; exit 1' "+runChecks+"simulation", exitcode.Unknown, `keeps exiting with exit code 1 after logging "billed twice"`)
+	w.expect("TOOLS='sleep 3; mkdir /tmp/once && exit 1; sleep 3600' "+runChecks+"simulation", exitcode.Valid, "has exited with exit code 1")
+	w.expect("sed -i '/restart:/d' compose.yaml && TOOLS='timeout 40 redis-server --dir /tmp; exit 1' "+runChecks+"simulation", exitcode.Unknown,
 		"tools, which is left alone, has exited with exit code 1")
 }
 
@@ -80,13 +80,13 @@ checks:`
   primary: {pg: select 1 where pg_is_in_recovery()}
   typo: {pg: SELECT 1 FROM tt}
 `)
-	w.expect(runChecks+"virtual", exitcode.Violation, "1,000 rows on pg-primary id note 7 NULL", "before any fault", `"primary" passed`, `undecided: "typo"`)
+	w.expect(runChecks+"simulation", exitcode.Violation, "1,000 rows on pg-primary id note 7 NULL", "before any fault", `"primary" passed`, `undecided: "typo"`)
 	w.write("capsize.yaml", plan+`
   writes: {pg: WITH gone AS (DELETE FROM t RETURNING id) SELECT id FROM gone}
   two: {pg: SELECT 1; COMMIT}
   column: {pg: SELECT di FROM t}
 `)
-	w.expect(runChecks+"virtual", exitcode.Unknown, "the load was not started", "read-only transaction")
+	w.expect(runChecks+"simulation", exitcode.Unknown, "the load was not started", "read-only transaction")
 	w.expect(showChecks, 0, `"two" cannot run`, `column "di" does not exist`)
 }
 
@@ -114,11 +114,11 @@ services:
   rows: {db: "SELECT id, NULL AS note FROM t;"}
   none: {db: SELECT id FROM t WHERE id < 0}
 `)
-	w.expect(runChecks+"virtual", exitcode.Violation, "1 row on db id note 7 NULL", `"none" passed`)
+	w.expect(runChecks+"simulation", exitcode.Violation, "1 row on db id note 7 NULL", `"none" passed`)
 	w.write("capsize.yaml", storePlan+`
   writes: {db: SELECT NEXTVAL(s)}
   syntax: {db: SELECT id FORM t}
 `)
-	w.expect(runChecks+"virtual", exitcode.Unknown, "the load was not started", "READ ONLY")
+	w.expect(runChecks+"simulation", exitcode.Unknown, "the load was not started", "READ ONLY")
 	w.expect(showChecks, 0, `"syntax" cannot run`)
 }

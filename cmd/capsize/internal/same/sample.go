@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/workloads"
 )
 
@@ -52,6 +53,14 @@ func readSample(path string) (sample, error) {
 	decoder.DisallowUnknownFields() // a field that is lost would silently weaken the sample
 	if err := decoder.Decode(&s); err != nil {
 		return s, err
+	}
+
+	// A sample is not a run's directory, so no migration has seen it.
+	info := &s.Record.Info
+	info.Repro = cmdline.Migrate(info.Repro)
+	info.FromUnnamedGoTest = info.GoTest == "" && strings.Contains(info.Repro, " -capsize.seed=")
+	if info.Runtime == "virtual" {
+		info.Runtime = harness.VirtualRuntime
 	}
 
 	for i := range s.Record.History.Pairs {
