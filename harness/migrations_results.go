@@ -16,9 +16,6 @@ import (
 // storedResults is results.json as any release with that schema has written it.
 type storedResults struct {
 	Results
-	// Revision counts the migrations that the file's release had. It is 0 until 94410458, so each migration up to that
-	// release must itself find out whether it is needed.
-	Revision int `json:"revision"`
 
 	StoredFaults      []storedFault     `json:"faults"`
 	StoredFindings    []storedFinding   `json:"findings"`
@@ -60,6 +57,7 @@ func (file storedResults) current() Results {
 	file.ErrorKind = *cmp.Or(file.StoredErrorKind, new(record.ErrorKind))
 
 	migrate(&file, resultsMigrations[min(max(file.Revision, 0), len(resultsMigrations)):])
+	file.Revision = len(resultsMigrations)
 	return file.Results
 }
 

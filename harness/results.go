@@ -136,6 +136,9 @@ type Results struct {
 	Changes []string `json:"changes,omitempty"`
 	// Rules says which rules decided the verdict. The conditions that the run met are only in Coverage. Earlier releases did not store it.
 	Rules []record.RuleResult `json:"rules,omitempty"`
+	// Revision counts the migrations that the results have had, or do not need. It is 0 in the files of releases up to
+	// 94410458, so each migration up to that release must itself find out whether it is needed.
+	Revision int `json:"revision,omitempty"`
 	// Recorded is the history that was checked; nil if the results were read from disk.
 	Recorded *Recorded `json:"-"`
 }
@@ -143,11 +146,7 @@ type Results struct {
 // Save writes results.json into the run's folder and makes latest point to it.
 func (res *Results) Save(folder store.Folder) error {
 	res.Dir = folder.Dir
-	file := struct {
-		*Results
-		Revision int `json:"revision"` // see storedResults
-	}{res, len(resultsMigrations)}
-	if err := folder.WriteJSON(store.ResultsFile, file); err != nil {
+	if err := folder.WriteJSON(store.ResultsFile, res); err != nil {
 		return err
 	}
 	return folder.Point(res.Verdict == Invalid)

@@ -33,6 +33,7 @@ func Judge(ctx context.Context, rec Recorded, checker Checker, budget Budget) Re
 func repeatedFrom(info RunInfo) Results {
 	return Results{
 		Schema:     ResultsSchema,
+		Revision:   len(resultsMigrations),
 		Run:        info.ID,
 		Target:     info.Target,
 		Options:    info.Options,

@@ -29,6 +29,7 @@ const (
 func judge(ctx context.Context, s subject) harness.Results {
 	res := harness.Judge(ctx, s.rec, s.checker, harness.Budget{Time: checkBudget})
 	res.Dir = s.dir
+	res.Revision = 0 // it changes with every migration
 	for i := range res.Checks {
 		if res.Checks[i].DurationMS > maxCheckMS {
 			exitOnError(fmt.Errorf("checking %s or one of its variants took over a minute; shorten the record", s.name))
