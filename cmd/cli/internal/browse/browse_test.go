@@ -206,8 +206,9 @@ func TestOnlyLocalReadsAreServed(t *testing.T) {
 func TestTrends(t *testing.T) {
 	names := []string{"2026-03-01 02:00:00.000", "2026-03-02 02:00:00.000", "2026-03-03 02:00:00.000"}
 	run := func(night int, verdict harness.Validity, available, p99 float64) nights.Run {
+		observed := nights.ObservationsOf(harness.Results{Verdict: verdict, Findings: []harness.Finding{{Name: "lost write", Promised: true}}})
 		return nights.Run{
-			Night: names[night], Cell: "db", Target: "db", Verdict: verdict,
+			Night: names[night], Cell: "db", Target: "db", Verdict: verdict, Observed: &observed,
 			Available: nights.Mean{Value: available, Runs: 1}, P99: nights.Mean{Value: p99, Runs: 1},
 		}
 	}
