@@ -15,6 +15,8 @@ type Evidence struct {
 	Search *Search // nil if there was none
 	// Known describes the violations that were found elsewhere.
 	Known map[harness.Guarantee]string
+	// IsEasier is true if the runs left out operations with which other settings were tested. They can then only refute.
+	IsEasier bool
 }
 
 // Search counts the runs of a simulated search, few of which are kept.
@@ -89,6 +91,9 @@ func Assess(e Evidence) Assessment {
 	a.Needs = standingsOverall(a.Cells)
 	a.Worst = worstOf(a.Cells)
 	a.Verdict = a.verdict()
+	if e.IsEasier && a.Verdict.IsKept() {
+		a.Verdict = NoVerdict
+	}
 	return a
 }
 

@@ -50,6 +50,8 @@ type Compared struct {
 	Shown        string            `json:"shown,omitempty"`  // the folder of the run that the picture is of
 	BrokePromise bool              `json:"broke_promise"`    // in any run
 	Source       string            `json:"source,omitempty"` // the vendor's page that describes Finding, if there is one
+	// Spared has the operations that its runs left out, although other targets were tested with them. Finish sets it.
+	Spared []string `json:"spared_operations,omitempty"`
 	// Documented is that of the target's [harness.About].
 	Documented map[string]string `json:"-"`
 	// CouldBeBad is the share of runs that could still be bad, with 95 % confidence, if none of these was.
@@ -195,6 +197,23 @@ func (c *Compared) measure(in figure.Input) {
 	all := runreport.SumClientTime(slices.Concat(c.kinds[0][:], c.kinds[1][:])...)
 	c.NoAnswer, c.Wrong, c.WriteP50 = all.Share(record.NoAnswer), all.Share(record.WrongAnswer), median(c.writes)
 	c.Reads, c.Writes = runreport.CallsOf(c.kinds[0]), runreport.CallsOf(c.kinds[1])
+}
+
+// leftOut returns the operations that some run did without.
+func (c *Compared) leftOut() (all []string) {
+	for _, in := range c.runs {
+		for _, omission := range in.Results.LeftOut {
+			if !slices.Contains(all, omission.F) {
+				all = append(all, omission.F)
+			}
+		}
+	}
+	return all
+}
+
+// isAssumed reports whether the target's guarantees are capsize's default, because its plan promises nothing itself.
+func (c *Compared) isAssumed() bool {
+	return slices.ContainsFunc(c.runs, func(in figure.Input) bool { return in.Results.ByDefault })
 }
 
 func promised(f harness.Finding) bool { return f.Promised }

@@ -97,6 +97,8 @@ func (c *Compared) unsimulatedNote() string {
 // label says what a finding means for the vendor. It is documented only if a page describes it.
 func (c *Compared) label(f harness.Finding) (glyph, words string) {
 	switch {
+	case f.Promised && c.isAssumed():
+		return "✗", "violation"
 	case f.Promised:
 		return "✗", "broken promise"
 	case c.sourceOf(f) != "":

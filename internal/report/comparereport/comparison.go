@@ -49,6 +49,10 @@ func (c *Comparison) Finish() {
 	isPartition := c.terms() == runreport.PartitionTerms
 	for i, t := range c.Targets {
 		t.position = cmp.Or(t.position, i+1)
+		t.Spared = slices.DeleteFunc(t.leftOut(), func(f string) bool {
+			hasUsed := func(other *Compared) bool { return other.Runs > 0 && !slices.Contains(other.leftOut(), f) }
+			return !slices.ContainsFunc(c.Targets, hasUsed)
+		})
 		t.assess()
 		t.summarize()
 		t.choose()

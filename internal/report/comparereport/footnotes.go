@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/compare/correctness"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -59,6 +60,8 @@ func (c *Compared) undecidedText() string {
 		return strings.Join(append([]string{"Did not run"}, c.Errors[:min(len(c.Errors), 1)]...), ": ") + "."
 	case len(c.measured) == 0:
 		return "No conclusive run: " + strings.TrimSuffix(whyInconclusive(c.runs[0].Results), ".") + "."
+	case len(c.Spared) > 0:
+		return "Is not ranked, because it was tested without " + layout.Clean(prose.And(c.Spared), 200) + ", unlike the others."
 	case len(c.Open) == 0:
 		return "An inconclusive run may contain a violation."
 	}
@@ -86,6 +89,10 @@ func (c *Comparison) violationCaveats(t *Compared) (all []string) {
 	switch {
 	case worst.KnownBug.Title != "":
 		all = append(all, "Met a known bug: "+layout.Sentence(worst.KnownBug.Title)+".")
+	case worst.Guarantee == "": // no promise is needed to rule it out
+		all = append(all, prose.UpperFirst(layout.Sentence(worst.Summary))+".")
+	case worst.Promised && t.isAssumed() && !facts.IsOperational(worst.Guarantee):
+		all = append(all, "Violated "+layout.Clean(string(worst.Guarantee), 40)+", which was assumed because its plan has no promises.")
 	case worst.Promised:
 		all = append(all, "Broke its promise of "+layout.Clean(string(worst.Guarantee), 40)+".")
 	}

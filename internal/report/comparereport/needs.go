@@ -20,7 +20,7 @@ func evidenceOf(trial Trial, in figure.Input) correctness.Run {
 
 // assess derives everything that depends on the verdict from all runs so far, so they may be added in any order.
 func (c *Compared) assess() {
-	e := correctness.Evidence{Runs: c.evidence, Known: c.KnownViolations}
+	e := correctness.Evidence{Runs: c.evidence, Known: c.KnownViolations, IsEasier: len(c.Spared) > 0}
 	if c.Search != nil {
 		e.Search = &correctness.Search{Runs: c.Search.Runs(), Passed: len(c.Search.Passed)}
 	}

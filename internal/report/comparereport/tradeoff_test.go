@@ -306,3 +306,33 @@ func TestTheMapAndTheRowCiteTheSameRun(t *testing.T) {
 		t.Error(target.Shown, target.placed.evidence, cell)
 	}
 }
+
+func TestATargetWithAnEasierTestIsNotRanked(t *testing.T) {
+	withoutCAS := reporttest.Valid(400)
+	withoutCAS.Results.LeftOut = record.Omissions{{F: "cas", Summary: "no compare-and-set"}}
+	for other, isRanked := range map[*Compared]bool{
+		targetWith("full", reporttest.Valid(400)): false, targetWith("alike", withoutCAS): true,
+	} {
+		spared := targetWith("spared", withoutCAS)
+		c := &Comparison{Targets: []*Compared{spared, other}}
+		c.Finish()
+		saysWhy := strings.Contains(strings.Join(c.footnotes, " "), "tested without cas")
+		if spared.Correct != isRanked || saysWhy == isRanked || !other.Correct {
+			t.Errorf("beside %s: %s %q", other.Target, c.Answer, c.footnotes)
+		}
+	}
+}
+
+func TestAnAssumedGuaranteeIsNotCalledAPromise(t *testing.T) {
+	for _, isAssumed := range []bool{true, false} {
+		in := reporttest.Lossy()
+		in.Results.Findings[0].Promised = true
+		in.Results.ByDefault = isAssumed
+		c := &Comparison{Targets: []*Compared{targetWith("kv", in)}}
+		c.Finish()
+		text := c.Targets[0].mark() + strings.Join(c.footnotes, " ")
+		if strings.Contains(text, "Broke") == isAssumed {
+			t.Errorf("with isAssumed=%t, the report says: %s", isAssumed, text)
+		}
+	}
+}
