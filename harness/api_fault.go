@@ -99,6 +99,8 @@ type Strike struct {
 	// with a paced strike ends when its lanes have finished. Paced cannot be combined with When or Until. In an [Application], only a
 	// fault that waits for a failover ends before For.
 	Paced bool
+	// Leaderless omits the strike if one of the nodes with clients has been seen to lead.
+	Leaderless bool
 }
 
 // ErrNoCandidate is returned, possibly wrapped, by [Fault.Inject] if no node is left that the fault could affect: all

@@ -30,6 +30,7 @@ const (
 	unsupported
 	tolerated
 	breached
+	ignored // the call took effect although it had to be rejected
 	upheld
 )
 
@@ -38,6 +39,7 @@ type clauseResult struct {
 	clause   Clause
 	response Response
 	standing standing
+	node     string
 }
 
 func resultOf(c Clause, response Response) clauseResult {
@@ -96,10 +98,16 @@ func (r *run) checkContract(ctx context.Context) error {
 	}
 
 	for _, result := range results {
+		isWanted := !slices.Contains(r.test.Without, result.clause.Operation())
+		if result.standing == ignored && isWanted && r.info.IgnoredCondition == nil {
+			r.info.IgnoredCondition = &record.IgnoredCondition{
+				Node: result.node, Breach: result.clause.Breach, Request: result.response.Request, Response: result.response.Text,
+			}
+		}
 		if !result.broken() {
 			continue
 		}
-		if result.standing == breached && result.clause.Required && !slices.Contains(r.test.Without, result.clause.Operation()) {
+		if result.standing == breached && result.clause.Required && isWanted {
 			return r.test.untestable(result.omission())
 		}
 		if err := r.leaveOut(result.omission()); err != nil {
@@ -230,7 +238,7 @@ func (r *run) worthRepeating(results []clauseResult) bool {
 		if r.info.Application != nil && c.response.isRateLimited() { // more keys would only use up what the limit leaves for the load
 			return false
 		}
-		if c.broken() && optional {
+		if c.standing == ignored || c.broken() && optional {
 			dropped[f] = true
 		}
 	}
@@ -268,7 +276,12 @@ func (r *run) examineNode(ctx context.Context, node Node, clauses []Clause) []cl
 		}
 		began := time.Now()
 		results[i] = resultOf(c, examiner.Try(ctx, c))
-		if results[i].broken() {
+		results[i].node = node.Name()
+		if results[i].standing == breached && results[i].response.succeeded() && c.Effect != nil &&
+			examiner.Try(ctx, *c.Effect).In(c.Effect.Want) {
+			results[i].standing = ignored
+		}
+		if results[i].broken() || results[i].standing == ignored { // the later clauses assume what this one tests
 			skipped = append(skipped, c.Operation())
 		}
 

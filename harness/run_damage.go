@@ -128,7 +128,7 @@ func (r *run) stopDamaged(ctx context.Context, nodes []Node, limit time.Duration
 	if recoverer, ok := r.cluster.(Recoverer); ok {
 		_ = contain.Do(waiting, callGrace, recoverer.Recovered)
 	}
-	if r.test.Workload.Contract != nil && !AboutOf(r.test.Target).NoContract {
+	if r.canWriteBesideLoad() {
 		_, _ = AwaitWritable(waiting, r.test.Workload, r.serving, r.test.OpTimeout)
 	}
 	return nil

@@ -12,9 +12,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/contain"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
 	"github.com/capsize-dev/capsize/internal/judge/crash"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
@@ -115,6 +117,7 @@ func (r *run) searchLogs() {
 
 	_ = AtOnce(len(r.nodes), func(i int) error {
 		node := r.nodes[i].Name()
+		r.searchBetweenFaults(ctx, node)
 		failures, err := contain.Call(ctx, 0, func(ctx context.Context) ([]string, error) { return r.failuresInLog(ctx, node) })
 		for _, failure := range failures {
 			r.event(Event{Kind: NodeLogged, Node: node, Log: failure})
@@ -124,6 +127,38 @@ func (r *run) searchLogs() {
 		}
 		return nil
 	})
+}
+
+// transcriber is a cluster that knows when its nodes wrote each of their newest lines.
+type transcriber interface {
+	Transcript(ctx context.Context, node string) (nodelog.Transcript, error)
+}
+
+// searchBetweenFaults records the failures that a node has logged while no fault took away its disk or its memory. A
+// failure that only the search of the whole log finds has no time, so any earlier fault of that kind excuses it.
+func (r *run) searchBetweenFaults(ctx context.Context, node string) {
+	cluster, hasTimes := r.cluster.(transcriber)
+	if !hasTimes || r.lanes == nil {
+		return
+	}
+	strikes := r.lanes.snapshot()
+	if !slices.ContainsFunc(strikes, func(s history.Strike) bool { return s.MayEnd && slices.Contains(s.Nodes, node) }) {
+		return
+	}
+	log, _ := contain.Call(ctx, 0, func(ctx context.Context) (nodelog.Transcript, error) { // the other search reports an error
+		return cluster.Transcript(ctx, node)
+	})
+
+	known := r.events.quotedLogs(node)
+	isIgnored := func(header string) bool {
+		return strings.Contains(known, nodelog.Redact(quoted([]string{header}), r.secrets.Redact))
+	}
+	isSpared := func(at time.Time) bool { return !facts.WasStarved(node, at.Sub(r.info.Origin), strikes) }
+	for failure, at := range log.Failures(isSpared) {
+		if !isIgnored(failure.Lines[0]) {
+			r.event(Event{Kind: NodeLogged, Node: node, Log: quoted(failure.Excerpt()), Written: at.Sub(r.info.Origin)})
+		}
+	}
 }
 
 // failuresInLog returns the different failures in a node's log that no event has quoted yet.

@@ -83,6 +83,10 @@ func (r *run) readInTheEnd(ctx context.Context, final Generator) error {
 	if mayOmitRepeats && facts.LacksReplicas(r.info, r.test.Workload.Checker) {
 		converges = false
 	}
+	if !converges && r.replicasDiffer(ctx) { // only more rounds show whether that lasts
+		r.info.Aftermath.ReplicasDiffered = true
+		converges = true
+	}
 	catchUp := r.newCatchUp()
 	if !converges && catchUp == nil {
 		return nil
@@ -151,6 +155,26 @@ func (r *run) recordedSoFar(ctx context.Context) (h history.History, complete bo
 func (r *run) agree(ctx context.Context, h history.History) bool {
 	check, _ := judge.RunChecker(ctx, consistency.Convergence(r.test.Workload.Checker), facts.WithoutSilentReplicas(h), r.test.Budget)
 	return check.Verdict == Valid
+}
+
+// replicasDiffer reports whether the nodes of a datastore have answered the final reads differently, although the
+// system is held to more than that they converge.
+func (r *run) replicasDiffer(ctx context.Context) bool {
+	checker := r.test.Workload.Checker
+	convergence := consistency.Convergence(checker)
+	hasDamage := len(facts.DamageIn(r.lanes.snapshot())) > 0 // a damaged node may differ
+	if convergence == nil || len(r.serving) < 2 || hasDamage || !facts.IsHeldTo(r.info, checker, Converges) ||
+		r.recorder.Flush() != nil {
+		return false
+	}
+	h, err := r.follower.Read()
+	if err != nil { // the judge reports that
+		return false
+	}
+	h.Strikes = r.lanes.snapshot()
+	_, verdict := judge.RunChecker(ctx, convergence, h.WithAccesses(r.info.Accesses), r.test.Budget)
+	isDivergence := func(a Anomaly) bool { return a.Name == consistency.Divergence }
+	return slices.ContainsFunc(verdict.Anomalies, isDivergence) || len(verdict.Undecided) > 0
 }
 
 // catchUp watches late writes arrive in the final reads.
@@ -246,7 +270,7 @@ func (c *catchUp) suspectsLoss(h history.History) bool {
 // committed an entry, so an unchanged state means nothing before that.
 func (c *catchUp) awaitElection(ctx context.Context) {
 	test := c.run.test
-	if c.run.info.Command == "" || test.Workload.Contract == nil || AboutOf(test.Target).NoContract {
+	if c.run.info.Command == "" || !c.run.canWriteBesideLoad() {
 		return
 	}
 

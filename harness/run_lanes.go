@@ -15,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
@@ -46,6 +47,8 @@ type lanes struct {
 	pacer  pacer         // may be nil unless a strike is paced
 	quiet  *quietPeriods // may be nil
 	event  func(Event)   // records why paced strikes were omitted
+	// serves reports whether a node has clients. It may be nil unless a strike is for a leaderless cluster.
+	serves func(node string) bool
 
 	surveyed atomic.Bool // see surveyBeforeFaults
 
@@ -54,6 +57,7 @@ type lanes struct {
 
 	mu      sync.Mutex // guards the fields below
 	strikes []history.Strike
+	moved   latestMove
 	closed  bool // the record no longer changes
 	active  int  // the strikes between the start of their injection and the end of their heal
 	// endQuiet ends the context of [lanes.untilNextFault]. It may be nil.
@@ -106,6 +110,7 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 			l.add(history.Strike{
 				ID: len(l.strikes), Lane: lane, Fault: s.Fault.Name(), PlannedAt: s.At, PlannedFor: s.For,
 				Seed: s.Seed, State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional, Paced: s.Paced,
+				Leaderless: s.Leaderless,
 			})
 		}
 	}
@@ -117,6 +122,9 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 		group.Go(func() {
 			old := before
 			for i, s := range strikes {
+				if s.Leaderless && slices.ContainsFunc(l.events.leadersBefore(time.Now()), l.serves) {
+					continue
+				}
 				event := l.await(ctx, s, old)
 				if ctx.Err() != nil || s.Paced && !l.awaitRestOrRecord(ctx, StepOmitted) {
 					return
@@ -225,11 +233,13 @@ func (l *lanes) heals() (count int) {
 }
 
 // victims counts, for each node, the faults that have affected it, as the next fault sees them.
-func (l *lanes) victims(next Fault) map[string]int {
-	_, takesOwnTurns := next.(interface{ TakesOwnTurns() })
+func (l *lanes) victims(next Strike) map[string]int {
+	_, takesOwnTurns := next.Fault.(interface{ TakesOwnTurns() })
+	// Any node may be a leader that nobody names, so each must get each of the standard faults for the leader.
+	takesOwnTurns = takesOwnTurns || next.Paced && faultname.Parse(next.Fault.Name()).PrefersLeader()
 	counts := map[string]int{}
 	for _, s := range l.snapshot() {
-		if takesOwnTurns && s.Fault != next.Name() {
+		if takesOwnTurns && s.Fault != next.Fault.Name() {
 			continue
 		}
 		for _, node := range s.Nodes {
@@ -330,6 +340,7 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		l.awaitEnd(active, s, started)
 	}
 	l.heal(ctx, id, injection)
+	l.observeHeal(ctx, id)
 	l.events.add(s.Fault.Name(), "ends")
 }
 
@@ -352,7 +363,7 @@ func (l *lanes) inject(ctx context.Context, id int, s Strike, aimedAt string) (i
 	inEffect := func(other history.Strike) bool { return other.State == history.Injected }
 	ctx = context.WithValue(ctx, overlapsKey{}, slices.ContainsFunc(l.snapshot(), inEffect))
 	load := ctx
-	victims := l.victims(s.Fault)
+	victims := l.victims(s)
 	if aimedAt != "" {
 		victims[aimedAt] = -1 // faults prefer the nodes with the lowest count
 	}

@@ -67,7 +67,7 @@ func (r *run) newClusterPacer() *clusterPacer {
 	return &clusterPacer{
 		cluster: r.cluster, waiting: &r.waiting, events: &r.happened, accesses: r.info.Accesses,
 		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*failover),
-		rest:            pacing.Rest(failover),
+		rest:            pacing.ClusterRest(failover),
 		nodes:           map[string]latestResponses{},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 // ledTarget is a [fakeTarget] whose leader is n2. Its nodes are unready for a while after each fault.
@@ -65,12 +66,12 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 		react      func(attempt) reaction
 		heal, next time.Duration
 	}{
-		"no outage":             {fakeTarget{}, outageUntil(0), 5 * sec, 7 * sec},
-		"a failover":            {fakeTarget{}, outageUntil(12*sec, "n1", "n3"), 15 * sec, 17 * sec},
-		"no failover":           {fakeTarget{}, outageUntil(25*sec, "n1", "n3"), 22 * sec, 27 * sec},
-		"a slow return":         {fakeTarget{}, outageUntil(25*sec, "n2"), 5 * sec, 27 * sec},
-		"an unnoticed election": {ledTarget{succession: 10 * sec}, outageUntil(0), 13 * sec, 15 * sec},
-		"serving, but unready":  {ledTarget{succession: 10 * sec, startup: 9 * sec}, outageUntil(0), 13 * sec, 24 * sec},
+		"no outage":             {fakeTarget{}, outageUntil(0), 4 * sec, 5 * sec},
+		"a failover":            {fakeTarget{}, outageUntil(12*sec, "n1", "n3"), 15 * sec, 16 * sec},
+		"no failover":           {fakeTarget{}, outageUntil(25*sec, "n1", "n3"), 21 * sec, 26 * sec},
+		"a slow return":         {fakeTarget{}, outageUntil(25*sec, "n2"), 4 * sec, 26 * sec},
+		"an unnoticed election": {ledTarget{succession: 10 * sec}, outageUntil(0), 13 * sec, 14 * sec},
+		"serving, but unready":  {ledTarget{succession: 10 * sec, startup: 9 * sec}, outageUntil(0), 13 * sec, 23 * sec},
 	} {
 		test := pacedTest(t, c.react)
 		test.Target = c.target
@@ -84,7 +85,7 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 		if (first.Heal-c.heal).Abs() > sec || (second.Start-c.next).Abs() > sec {
 			t.Errorf("%s: the heal came at %s and the next fault at %s, want %s and %s", name, first.Heal, second.Start, c.heal, c.next)
 		}
-		if rest := res.Recorded.Info.LoadEnd - second.End; rest < 2*sec || rest > 12*sec {
+		if rest := res.Recorded.Info.LoadEnd - second.End; rest < pacing.ClusterRest(0) || rest > 12*sec {
 			t.Errorf("%s: the load ended %s after the last fault", name, rest)
 		}
 	}

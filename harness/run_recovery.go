@@ -53,7 +53,10 @@ func (r *run) settle(ctx context.Context) {
 	waiting, cancel := context.WithDeadline(ctx, r.recoverBy)
 	defer cancel()
 	defer r.postponeDeadlines(settledBy)
-	if err := contain.Do(waiting, callGrace, recoverer.Recovered); err != nil {
+	began := time.Now()
+	err := contain.Do(waiting, callGrace, recoverer.Recovered)
+	r.observeReadiness(ctx, began, err)
+	if err != nil {
 		r.test.Log.Warn("the cluster did not recover", "error", err)
 		if cause, _, _ := strings.Cut(err.Error(), "\n"); ctx.Err() == nil && cause != r.whyNotReady {
 			r.whyNotReady = cause

@@ -133,6 +133,18 @@ func (hs *occurrences) has(old int, matches func(occurrence) bool) bool {
 	return slices.ContainsFunc(hs.all[old:], matches)
 }
 
+// leadersBefore returns each node that had led by some time.
+func (hs *occurrences) leadersBefore(at time.Time) (leaders []string) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	for _, h := range hs.all {
+		if h.what == "leads" && h.at.Before(at) && !slices.Contains(leaders, h.who) {
+			leaders = append(leaders, h.who)
+		}
+	}
+	return leaders
+}
+
 // first returns when the event of a trigger happened first, leaving out the oldest events. Otherwise it returns a channel
 // that is closed when there is more to look at.
 func (hs *occurrences) first(t Trigger, old int) (at time.Time, more <-chan struct{}) {

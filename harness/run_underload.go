@@ -25,6 +25,8 @@ const (
 	backlogTimeout = 15 * time.Second
 	// lull is long enough for quick jobs to finish, and short enough for a power loss to still find unsynced writes.
 	lull = 250 * time.Millisecond
+	// burstBuildup is how long requests are held back, so that their jobs keep a worker busy when they are released together.
+	burstBuildup = 500 * time.Millisecond
 	// monitorInterval is how often a [loadMonitor] reads the history.
 	monitorInterval = 250 * time.Millisecond
 )
@@ -235,15 +237,20 @@ func (m *loadMonitor) awaitService(ctx context.Context, norm recovery.Norm, from
 }
 
 // beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where only it can notice that
-// the connection is dead. The short crashes interrupt work in progress.
+// the connection is dead. The short crashes interrupt work in progress,
+// which a burst of requests provides.
 //
 // The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active. An
 // outage without a failover lasts as planned, but at a low rate: it tests clients' timers, and the full load would only build a backlog.
 func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
-	if s.For >= pacing.LongOutage && history.InferEffects(s.Fault.Name()).Restarts {
+	switch effects := history.InferEffects(s.Fault.Name()); {
+	case s.For >= pacing.LongOutage && effects.Restarts:
 		Wait(ctx, pacing.MinRest)               // for the last second of a backlog
 		m.load.gate.holdFor(lull + time.Second) // the injection takes time too, and may fail
 		Wait(ctx, lull)
+	case s.Optional && effects.Restarts && !effects.LosesUnsynced: // a short kill or a stop of one of its own services
+		m.load.gate.holdFor(burstBuildup)
+		Wait(ctx, burstBuildup+backoffMax)
 	}
 
 	return func(ctx context.Context, injection Injection) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
@@ -71,6 +72,7 @@ type watcher struct {
 	events chan func(*Status)
 	over   chan struct{}
 	done   sync.WaitGroup
+	pids   atomic.Pointer[[]int] // of the nodes' processes, when they were last asked
 }
 
 const (
@@ -195,15 +197,17 @@ func (w *watcher) askNodes(ctx context.Context) []NodeStatus {
 		leaders, _ = contain.Call(ctx, 0, l.Leaders)
 	}
 	nodes := make([]NodeStatus, len(w.run.nodes))
+	pids := make([]int, len(nodes))
 	_ = AtOnce(len(nodes), func(i int) error {
 		n := w.run.nodes[i]
 		nodes[i] = NodeStatus{Name: n.Name(), Leader: slices.Contains(leaders, n.Name())}
 		if p, ok := n.(ProcessInspector); ok {
 			state, _ := contain.Call(ctx, 0, p.ProcessState)
-			nodes[i].State = state.State
+			nodes[i].State, pids[i] = state.State, state.PID
 		}
 		return nil
 	})
+	w.pids.Store(new(slices.DeleteFunc(pids, func(pid int) bool { return pid == 0 })))
 	return nodes
 }
 

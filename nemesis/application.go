@@ -12,6 +12,10 @@ import (
 // or is about to run a job, lets another replica do the same work.
 const replicaPauses = 5
 
+// workerKills is how many short kills a service without clients gets. Only one that comes while it holds a job can lose
+// that job.
+const workerKills = 3
+
 // pauseJitter varies the long faults with the seed, so that they do not always end at the same phase of a periodic job.
 const pauseJitter = time.Second
 
@@ -43,8 +47,13 @@ func (s *Standard) addForApplication(about harness.About, runtime string, untilF
 		s.addLongOutages(g, untilFailover, Pause(g.member()))
 	}
 	for _, g := range users {
+		s.addRollingRestart(g) // before any kill, because only the first process may own the service's queues or leases
 		s.round = append(s.round, step{fault: Kill(g.member()), limit: crashOutage, expected: crashOutage})
-		s.addRollingRestart(g)
+		if role, exists := about.Roles.Named(g.name); exists && !role.ServesClients {
+			for range workerKills {
+				s.addExtra(briefOutage, Kill(g.member()))
+			}
+		}
 	}
 
 	// Some clients reconnect once but not twice. No user is restarted in between.

@@ -60,6 +60,7 @@ func (m move) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 	}
 
 	injection := ended(killed, "killed and moved to a new address")
+	injection.Effects.Moves = true
 	injection.Heal = heal
 	injection.EvidenceAfterHeal = func(ctx context.Context) (harness.Evidence, error) { return otherAddress(ctx, killed, before) }
 	return injection, nil

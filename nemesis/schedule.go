@@ -31,6 +31,8 @@ type Line struct {
 	Optional bool `yaml:"optional,omitempty"`
 	// Paced makes At the earliest start and For the longest duration: see [harness.Strike].
 	Paced bool `yaml:"paced,omitempty"`
+	// Leaderless omits the strike if the cluster names its leader.
+	Leaderless bool `yaml:"leaderless,omitempty"`
 }
 
 // strike returns the strike that a line describes.
@@ -52,7 +54,10 @@ func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 		return harness.Strike{}, err
 	}
 	fault, err := Parse(kinds, l.Fault)
-	return harness.Strike{At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed, Optional: l.Optional, Paced: l.Paced}, err
+	return harness.Strike{
+		At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed,
+		Optional: l.Optional, Paced: l.Paced, Leaderless: l.Leaderless,
+	}, err
 }
 
 func parseWhen(text string) (harness.Trigger, error) {

@@ -189,8 +189,8 @@ func textOf(schedule [][]harness.Strike) *bytes.Buffer {
 	var text bytes.Buffer
 	for lane, strikes := range schedule {
 		for _, s := range strikes {
-			fmt.Fprintf(&text, "- {at: %v, for: %v, fault: %q, lane: %d, seed: %d, optional: %t, paced: %t",
-				s.At, s.For, s.Fault.Name(), lane, s.Seed, s.Optional, s.Paced)
+			fmt.Fprintf(&text, "- {at: %v, for: %v, fault: %q, lane: %d, seed: %d, optional: %t, paced: %t, leaderless: %t",
+				s.At, s.For, s.Fault.Name(), lane, s.Seed, s.Optional, s.Paced, s.Leaderless)
 			for key, trigger := range map[string]harness.Trigger{"when": s.When, "until": s.Until} {
 				if trigger != (harness.Trigger{}) {
 					fmt.Fprintf(&text, ", %s: %q", key, trigger)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
 // This file is the search for real servers. It is swarm testing: each run has a random subset of the features, because a run with all of
@@ -15,7 +16,7 @@ import (
 // multiples of the target's failover time. An operation is expensive to simulate, so a run has a budget of operations.
 
 // DefaultFailover is assumed for a target that does not state its failover time.
-const DefaultFailover = 2 * time.Second
+const DefaultFailover = pacing.QuickFailover
 
 // operationBudgets are the numbers of operations in a simulated run. With the smallest, a server is mostly idle when a fault comes.
 var operationBudgets = []float64{200, 400, 800, 1200}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/exemption"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
@@ -98,6 +99,7 @@ func (l lasting) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.
 		Nodes:         hit.nodes,
 		Sides:         hit.sides,
 		Detail:        subject + " " + l.done,
+		Effects:       history.Effects{LosesPackets: l.shaping.Loss > 0},
 		Prerequisites: onWrites,
 		Heal: func(ctx context.Context) error {
 			return onLinks(ctx, "remove traffic shaping from", hit.links, hit.Unshape)

@@ -19,6 +19,7 @@ const StandardName = faultname.Standard
 type Standard struct {
 	round    []step
 	failover time.Duration
+	rest     time.Duration // between two faults
 	startup  time.Duration
 	size     int
 	filter   faultFilter
@@ -33,6 +34,8 @@ type step struct {
 	// isExtra means that the step is skipped if the cluster does not support it, and is left out of a time limit that is too short.
 	isExtra bool
 	standIn *step // replaces it in such a time limit
+
+	isLeaderless bool // see harness.Strike
 }
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
@@ -45,19 +48,22 @@ const sideFaultLimit = 2 * pacing.Observation
 //
 // The faults that find a violation most often come first. The seed does not change their order.
 //
-// A cluster gets these faults in each round:
+// A cluster gets these faults in each round, to reach the situations that the rule unreached-situation lists:
 //
 //  1. A power loss of all nodes. If only an operator could restart them all, each node loses power in turn instead.
-//  2. A partition, a power loss, a kill and a pause of the leader. Without a leader, the nodes take turns.
+//  2. A partition, a power loss, a kill and a pause of the leader.
 //  3. A partition of the node that was affected least, and more partitions of the leader if its failover is quick.
 //  4. A partition, a pause and a kill in each other role.
-//  5. A rolling restart of each role, and then new addresses.
+//  5. Packet loss at the leader, and short kills of it if it restarts quickly. If the cluster names no leader, the
+//     partition, the kill and the pause are repeated until each node has had them.
+//  6. A rolling restart of each role, and then new addresses.
 //
 // A single node gets a power loss, a pause and a kill. A kill replaces each power loss if the runtime has none. An application has a round
 // of its own, whose faults outlast the timeouts of common libraries.
 func NewStandard(test harness.Test) Standard {
 	about := harness.AboutOf(test.Target)
 	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}
+	s.rest = pacing.ClusterRest(s.failover)
 	s.filter = newFaultFilter(about, test.Runtime)
 	if len(about.Roles) > 0 {
 		s.size = len(about.Roles.Nodes())
@@ -67,13 +73,14 @@ func NewStandard(test harness.Test) Standard {
 	untilFailover := max(s.failover*3/2, about.Recommended.Duration) + pacing.Observation
 	switch {
 	case about.Application != nil:
+		s.rest = pacing.Rest(s.failover)
 		s.addForApplication(about, test.Runtime, untilFailover)
 	case s.size == 1:
 		s.add(briefOutage, s.powerLoss(AllNodes))
 		s.add(pacing.Observation, Pause(One))
 		s.add(briefOutage, Kill(One))
 	default:
-		s.addForCluster(about, untilFailover)
+		s.addForCluster(about, test.Runtime, untilFailover)
 	}
 	return s
 }
@@ -81,8 +88,9 @@ func NewStandard(test harness.Test) Standard {
 // partitionBudget is for the partitions of the leader. Whether one finds a bug depends on the requests in flight, so quick ones are repeated.
 const partitionBudget = 18 * time.Second
 
-func (s *Standard) addForCluster(about harness.About, untilFailover time.Duration) {
+func (s *Standard) addForCluster(about harness.About, runtime string, untilFailover time.Duration) {
 	served, others := servedRole(about.Roles, s.size)
+	served.hasLeader = served.hasLeader || served.name == "" && s.filter.knowsLeader()
 	leader := served.targets(LeaderOrOne)
 	if about.ManualRecovery == "" {
 		s.add(briefOutage, s.powerLoss(AllNodes))
@@ -117,11 +125,46 @@ func (s *Standard) addForCluster(about harness.About, untilFailover time.Duratio
 		s.add(briefOutage, Kill(member))
 	}
 
+	if served.size > 1 {
+		s.addChances(leader, runtime)
+		s.addTurns(served, untilFailover)
+	}
 	for _, g := range append([]group{served}, others...) {
 		s.addRollingRestart(g)
 	}
 	for _, g := range append([]group{served}, others...) {
 		s.addNewAddress(g, about)
+	}
+}
+
+// restartBudget is for the short kills of the leader.
+const restartBudget = 9 * time.Second
+
+// addChances adds cheap faults for bugs that depend on the requests in flight.
+func (s *Standard) addChances(leader Targets, runtime string) {
+	if runtime != harness.LocalRuntime { // which cannot lose packets
+		s.addExtra(sideFaultLimit, Loss(leader, LossShare))
+	}
+	for range restartBudget / (briefOutage + max(s.startup, time.Second) + s.rest) {
+		s.addExtra(briefOutage, Kill(leader))
+	}
+}
+
+// addTurns repeats the faults for the leader until there is one for each node, in case the cluster names no leader.
+func (s *Standard) addTurns(served group, untilFailover time.Duration) {
+	if served.hasLeader {
+		return
+	}
+	leader := served.targets(LeaderOrOne)
+	for _, fault := range []harness.Fault{Partition(Shape(leader)), Kill(leader), Pause(leader)} {
+		turns := 0
+		for _, step := range s.round {
+			if step.fault.Name() == fault.Name() {
+				turns++
+			}
+		}
+		turn := step{fault: fault, limit: untilFailover, expected: pacing.Observation, isExtra: true, isLeaderless: true}
+		s.round = append(s.round, slices.Repeat([]step{turn}, max(served.size-turns, 0))...)
 	}
 }
 
@@ -253,9 +296,9 @@ func (s Standard) Faults() []harness.Fault {
 
 // ExpectedTime estimates how long one round takes.
 func (s Standard) ExpectedTime() time.Duration {
-	total := pacing.Rest(s.failover)
+	total := s.rest
 	for _, step := range s.round {
-		total += step.expected + pacing.Rest(s.failover)
+		total += step.expected + s.rest
 		switch step.fault.(type) {
 		case kill, unplug, stop, roll, move:
 			total += max(s.startup, time.Second)
@@ -311,8 +354,12 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 			}
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
 			isOptional := needsSpecialDisk || step.isExtra
-			strikes = append(strikes, harness.Strike{At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional})
-			earliest += min(limit, pacing.Observation) + pacing.Rest(s.failover)
+			strikes = append(strikes, harness.Strike{
+				At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional, Leaderless: step.isLeaderless,
+			})
+			if !step.isLeaderless { // the next fault must not wait for one that is omitted
+				earliest += min(limit, pacing.Observation) + s.rest
+			}
 		}
 		if isOneRound {
 			break

@@ -26,16 +26,17 @@ func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
 	pair := []string{"db1", "db2"}
 	roles := harness.Roles{{Name: "db", Nodes: pair, ServesClients: true, HasLeader: true}, {Name: "dcs", Nodes: []string{"dcs1", "dcs2"}}}
 	application := harness.Roles{{Name: "app", Nodes: []string{"app"}, ServesClients: true}, {Name: "db", Nodes: pair}}
-	const maintenance = " roll:one roll:one roll:one move:all"
+	const chances = " loss:L kill:L kill:L partition:L partition:L pause:L pause:L"
+	const maintenance = chances + " roll:one roll:one roll:one move:all"
 	for want, standard := range map[string]nemesis.Standard{
 		"unplug:all pause:one kill:one":                                              standardFor(harness.About{}, 1),
 		"unplug:all partition:L unplug:L kill:L pause:L partition:one" + maintenance: standardFor(harness.About{}, 3),
-		"unplug:one unplug:one unplug:one partition:L kill:L pause:L partition:one roll:one roll:one roll:one move:L": standardFor(
+		"unplug:one unplug:one unplug:one partition:L kill:L pause:L partition:one" + chances + " roll:one roll:one roll:one move:L": standardFor(
 			harness.About{ManualRecovery: "a page"}, 3),
 		"unplug:all partition:L kill:L kill:L pause:L partition:one" + maintenance: standardFor(
 			harness.About{Exclusions: []harness.Exclusion{{Fault: "unplug"}}}, 3),
 		"unplug:all partition:db.L unplug:db.L kill:db.L pause:db.L partition:db.one partition:dcs.L pause:dcs.L kill:dcs.L " +
-			"roll:db.one roll:db.one roll:dcs.one roll:dcs.one move:db.all move:dcs.all": standardFor(harness.About{Roles: roles}, 0),
+			"loss:db.L kill:db.L kill:db.L roll:db.one roll:db.one roll:dcs.one roll:dcs.one move:db.all move:dcs.all": standardFor(harness.About{Roles: roles}, 0),
 		"unplug:all partition:app.L unplug:app.L kill:app.L pause:app.L " +
 			"partition:db.one partition:db.one pause:db.one pause:db.one kill:db.one kill:db.one " +
 			"stop:app roll:db.one roll:db.one move:app move:db.all": standardFor(harness.About{Roles: application}, 0),
@@ -98,12 +99,12 @@ func TestTheStandardFaultsVisitEveryServiceOfAnApplication(t *testing.T) {
 	workers := harness.Role{Name: "worker", Nodes: []string{"worker1", "worker2"}}
 	pair := []string{"db1", "db2"}
 	for want, roles := range map[string]harness.Roles{
-		"pause:db/12s kill:api/6s stop:api/1s kill:worker/6s roll:worker.one/1s roll:worker.one/1s " +
+		"pause:db/12s stop:api/1s kill:api/6s roll:worker.one/1s roll:worker.one/1s kill:worker/6s " + strings.Repeat("kill:worker/1s ", 3) +
 			"kill:db/1s disconnect:db/3s unplug:db:frozen/3s pause:api/12s " + strings.Repeat("pause:worker/12s ", 5) +
 			"kill:db/35s partition:db/12s move:db/1s": {api, workers, {Name: "db", Nodes: []string{"db"}}},
-		"pause:db.L/18s kill:api/6s stop:api/1s kill:db.L/1s disconnect:db.L/3s unplug:db.L:frozen/3s kill:db.L/18s pause:api/12s " +
+		"pause:db.L/18s stop:api/1s kill:api/6s kill:db.L/1s disconnect:db.L/3s unplug:db.L:frozen/3s kill:db.L/18s pause:api/12s " +
 			"kill:db.all/35s partition:db.L/18s move:db.all/1s": {api, {Name: "db", Nodes: pair, HasLeader: true}},
-		"pause:db/18s pause:db/18s kill:api/6s stop:api/1s kill:db/1s disconnect:db/3s unplug:db:frozen/3s kill:db/18s kill:db/18s " +
+		"pause:db/18s pause:db/18s stop:api/1s kill:api/6s kill:db/1s disconnect:db/3s unplug:db:frozen/3s kill:db/18s kill:db/18s " +
 			"pause:api/12s kill:db.all/35s partition:db/18s partition:db/18s move:db.all/1s": {api, {Name: "db", Nodes: pair}},
 	} {
 		standard := standardFor(harness.About{Roles: roles, Application: &harness.Application{Dependencies: []string{"db"}}}, 0)

@@ -50,6 +50,7 @@ func (s stop) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ran
 		return harness.Injection{}, err
 	}
 	injection := ended(stopped, "stopped")
+	injection.Effects.Stops = true
 	injection.Detail = describeStop(ctx, stopped)
 	return injection, nil
 }

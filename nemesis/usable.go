@@ -24,6 +24,15 @@ func (f faultFilter) maySupport(fault harness.Fault) bool {
 	return f.prototype == nil || CheckPrototype(fault, *f.prototype) == nil
 }
 
+// knowsLeader reports whether every cluster of the target names its leader.
+func (f faultFilter) knowsLeader() bool {
+	if f.prototype == nil {
+		return false
+	}
+	_, isLed := f.prototype.Cluster.(harness.Leaders)
+	return isLed
+}
+
 func (f faultFilter) isExcluded(fault harness.Fault) bool {
 	return slices.ContainsFunc(f.exclusions, func(e harness.Exclusion) bool { return e.Covers(fault.Name()) })
 }

@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"encoding/json"
 	"fmt"
 	"strconv"
 
@@ -24,6 +25,7 @@ const (
 	readUnwritten = "returned a value for a key that was never written"
 	readInvented  = "returned a value that was never written"
 	casUnwritten  = "accepted a compare-and-set from a value that was never written"
+	casOutdated   = "accepted a compare-and-set from a value that had been replaced"
 	casReversed   = "rejected a valid compare-and-set, but accepted one with its values reversed, so {old} and {new} may be swapped"
 )
 
@@ -46,6 +48,17 @@ func registerContract(key string, base int64) []harness.Clause {
 	swap := func(key string, old, new int64) harness.Call {
 		return harness.Call{F: cas, Key: key, Value: []int64{base + old, base + new}}
 	}
+	wrote := func(key string, value int64) *harness.Clause {
+		return &harness.Clause{Call: harness.Call{F: read, Key: key}, Want: number(base + value), Tolerated: anything}
+	}
+	outdated := int64(6) // never written; 7 once a read has shown that it was replaced
+	noteReplacement := func(result any) string {
+		if result == base+9 {
+			outdated = 7
+		}
+		text, _ := json.Marshal(result) // a register holds a number or nothing
+		return string(text)
+	}
 	rejected := int64(8)
 	if base > 0 {
 		rejected = 4 // so that 8 is sent only once
@@ -62,12 +75,23 @@ func registerContract(key string, base int64) []harness.Clause {
 		{
 			// Status 404 may mean that the key is missing, rather than the operation.
 			Rule: "A compare-and-set on a new register is rejected", Call: swap(otherKey(key), 7, rejected),
-			Want: mismatch, Tolerated: []string{harness.CallUnsupported}, Breach: casUnwritten,
+			Want: mismatch, Tolerated: []string{harness.CallUnsupported}, Breach: casUnwritten, Effect: wrote(otherKey(key), rejected),
 		},
-		{Rule: "A compare-and-set that expects the wrong value is rejected", Call: swap(key, 6, 8), Want: mismatch, Breach: casUnwritten},
+		{
+			Rule: "A compare-and-set that expects the wrong value is rejected", Call: swap(key, 6, 8),
+			Want: mismatch, Breach: casUnwritten, Effect: wrote(key, 8),
+		},
 		{Rule: "A rejected compare-and-set leaves the value unchanged", Call: get, Tests: cas, Want: number(base + 7), Tolerated: anything},
 		{Rule: "A compare-and-set that expects the current value succeeds", Call: swap(key, 7, 9), Want: success, Tolerated: mismatch},
-		{Rule: "A read returns the value that the compare-and-set wrote", Call: get, Tests: cas, Want: number(base + 9), Tolerated: anything},
+		{
+			Rule: "A read returns the value that the compare-and-set wrote", Call: get, Tests: cas,
+			Want: number(base + 9), Tolerated: anything, Outcome: noteReplacement,
+		},
+		{
+			Rule: "A compare-and-set that expects the previous value is rejected", Call: swap(key, 7, 3),
+			Value: func() any { return swap(key, outdated, 3).Value },
+			Want:  mismatch, Breach: casOutdated, Effect: wrote(key, 3),
+		},
 	}
 	if base > 0 { // the last clause would send 7 again
 		return clauses

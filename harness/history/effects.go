@@ -29,6 +29,12 @@ type Effects struct {
 	Administers bool `json:"administers,omitempty"`
 	// Restarts means that the nodes are down until the heal, and lose their memory.
 	Restarts bool `json:"restarts,omitempty"`
+	// Stops means that the nodes were asked to exit, as in a deployment.
+	Stops bool `json:"stops,omitempty"`
+	// Moves means that the nodes restart at other addresses.
+	Moves bool `json:"moves,omitempty"`
+	// LosesPackets means that the nodes' links drop a part of their traffic.
+	LosesPackets bool `json:"loses_packets,omitempty"`
 	// Upgrades means that the nodes restart with another version of their server.
 	Upgrades bool `json:"upgrades,omitempty"`
 	// Pauses means that the nodes are frozen until the heal.

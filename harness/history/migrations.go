@@ -19,6 +19,7 @@ type strikeLine struct {
 var strikeMigrations = []func(*strikeLine){
 	addState,
 	addEffects,
+	addEffectsOfSituations,
 }
 
 func (l strikeLine) strike() Strike {
@@ -40,6 +41,15 @@ func addEffects(l *strikeLine) {
 	}
 }
 
+// addEffectsOfSituations supplies the effects by which the default faults are told apart. Releases up to 94410458 did not
+// record them.
+func addEffectsOfSituations(l *strikeLine) {
+	if kind := faultname.Kind(l.Fault); l.Struck() && l.Paced {
+		l.Effects.Stops = l.Effects.Stops || kind == "roll" || kind == "stop"
+		l.Effects.Moves = l.Effects.Moves || kind == "move"
+	}
+}
+
 // unrecordedEffects has the effects of the faults whose records have none, by kind. It describes earlier releases, so a new fault is
 // never added here.
 var unrecordedEffects = map[string]Effects{
@@ -49,7 +59,7 @@ var unrecordedEffects = map[string]Effects{
 	"stall":     {Stalls: true},
 	"clock":     {ShiftsClocks: true},
 	"kill":      {Restarts: true},
-	"stop":      {Restarts: true},
+	"stop":      {Restarts: true, Stops: true},
 	"flip":      {Restarts: true, Damages: true},
 	"truncate":  {Restarts: true, Damages: true},
 	"admin":     {Administers: true},

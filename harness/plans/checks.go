@@ -1,6 +1,7 @@
 package plans
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
@@ -10,16 +11,18 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/yamlfile"
 )
 
-// Check is a rule of an application, which becomes a [harness.Invariant].
+// Check is a rule of the system under test, which becomes a [harness.Invariant].
 type Check struct {
 	Name    string
-	Service string // of the Compose project
+	Service string // of the Compose project; in another plan, a role, a node or "all"
 	Text    string // a SQL query that must return no rows, or a command that must exit with 0
 }
 
@@ -111,12 +114,13 @@ func (f planFile) checkText(name string, value *yaml.Node) (string, error) {
 
 // validateChecks returns an error if a check has no service to run in.
 func (p Plan) validateChecks() error {
-	if len(p.Checks) == 0 {
-		return nil
+	for _, check := range p.Checks {
+		if err := p.validatePlaceholders(check); err != nil {
+			return err
+		}
 	}
-	if !p.IsCompose() {
-		return p.refuseCheck(p.Checks[0], "checks run in the services of a Compose project, but the plan has none").
-			Try(`describe the servers in a Compose file and name it with "compose", or remove "checks"`)
+	if len(p.Checks) == 0 || !p.IsCompose() { // checkPlaces needs the number of nodes
+		return nil
 	}
 
 	loaded, err := p.LoadCompose()
@@ -124,9 +128,6 @@ func (p Plan) validateChecks() error {
 		return err
 	}
 	for _, check := range p.Checks {
-		if err := p.validatePlaceholders(check); err != nil {
-			return err
-		}
 		switch {
 		case len(loaded.Project.Named(check.Service)) > 0:
 		case slices.Contains(SplitNames(p.Omit), check.Service):
@@ -138,6 +139,28 @@ func (p Plan) validateChecks() error {
 		}
 	}
 	return nil
+}
+
+// checkPlaces returns an error if a check of a plan without a Compose project names none of the cluster's nodes.
+func (p Plan) checkPlaces(roles harness.Roles) error {
+	places := append([]string{faultname.All}, roles.Nodes()...)
+	for _, role := range roles {
+		places = append(places, role.Name)
+	}
+	for i := 0; len(roles) == 0 && i < p.Nodes; i++ {
+		places = append(places, fmt.Sprintf("n%d", i+1))
+	}
+	for _, check := range p.Checks {
+		if !p.IsCompose() && !slices.Contains(places, check.Service) {
+			return p.refuseCheck(check, "the check %q has an %v", check.Name, prose.NoSuch("unknown node", check.Service, places))
+		}
+	}
+	return nil
+}
+
+// RunsOn reports whether a check of a plan without a Compose project runs on a node of a role.
+func (c Check) RunsOn(node, role string) bool {
+	return c.Service == faultname.All || c.Service == node || c.Service == role
 }
 
 // untilLine begins the request for which a call waits.

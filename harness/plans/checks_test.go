@@ -79,7 +79,4 @@ func TestAWrongCheckIsRefusedWithItsLine(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", query, err, want)
 		}
 	}
-	if _, err := readWithChecks(t, "run: ./server\nchecks: {a: {n1: x}}"); err == nil || !strings.Contains(err.Error(), "Compose project") {
-		t.Errorf("without a project: %v", err)
-	}
 }

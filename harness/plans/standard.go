@@ -146,6 +146,7 @@ func (p Plan) withObservedTimes(res harness.Results) Plan {
 			line.For = time.Duration(*observed.EndMS-observed.StartMS) * time.Millisecond
 			line.Paced = false
 			line.Optional = false
+			line.Leaderless = false
 		}
 		end = max(end, line.At+line.For)
 	}

@@ -45,6 +45,9 @@ func (c Parts) test(p Plan) (harness.Test, error) {
 		return harness.Test{}, advice.Refuse("too many nodes (%d): the limit for this host and runtime is %d", p.totalNodes(), most).
 			Tryf("%s", do)
 	}
+	if err := p.checkPlaces(harness.AboutOf(target).Roles); err != nil {
+		return harness.Test{}, err
+	}
 	clients, ok := parseConcurrency(p.Concurrency, p.Nodes)
 	if !ok {
 		return harness.Test{}, advice.Refuse("invalid value %q for %s: must be a total number of clients (such as 10) "+
@@ -183,7 +186,7 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 		for _, s := range strikes {
 			p.Nemesis = ""
 			p.Schedule = append(p.Schedule, nemesis.Line{At: s.At, When: s.When.String(), For: s.For, Until: s.Until.String(),
-				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced})
+				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless})
 		}
 	}
 	return p, nil

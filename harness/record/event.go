@@ -20,6 +20,8 @@ type Event struct {
 	// Index is of NodeApplied and NodeRemoved: an entry of the replicated log. Hash is of all that the node has applied up to there.
 	Index uint64 `json:"index,omitempty"`
 	Hash  string `json:"hash,omitempty"`
+	// Written is of NodeLogged: when the node wrote the failure, counted like At. It is 0 if that is not known.
+	Written time.Duration `json:"written_ns,omitempty"`
 	// OtherLeaders is of NodeLeads, in a cluster with one leader per shard: the other nodes of the same role that are leaders at
 	// this time, comma-separated. The node replaces only the leaders that are not listed.
 	OtherLeaders string `json:"other_leaders,omitempty"`

@@ -110,6 +110,7 @@ type operation struct {
 	idempotentWrites int    // so far
 	isDeferred       bool   // a write got 202, and no request has waited for it
 	hasWaited        bool   // a poll has shown that the work was not done yet
+	isOutdated       bool   // its condition is that of a version which a read has shown to be replaced
 	id               string // that the server has assigned
 }
 
@@ -121,6 +122,9 @@ func (o *operation) perform(ctx context.Context, call template.Call) ([]byte, er
 		}
 	}
 	result, err := o.sendAll(ctx, call)
+	if err == nil && call.F == template.FromRead {
+		o.remember(call.Datatype, result)
+	}
 	if err == nil && o.id != "" {
 		o.ids.set(o.what.Key, o.id)
 	}
@@ -129,7 +133,7 @@ func (o *operation) perform(ctx context.Context, call template.Call) ([]byte, er
 	}
 
 	// A request without {old} has found another version, which need not have another value.
-	if call.F == "cas" && !call.Uses("old") && errors.Is(err, harness.ErrConditionFailed) {
+	if call.F == "cas" && !call.Uses("old") && !o.isOutdated && errors.Is(err, harness.ErrConditionFailed) {
 		return nil, fmt.Errorf("%w: the key was written after it was read", harness.ErrAborted)
 	}
 	return result, err
@@ -221,8 +225,14 @@ func (o *operation) readFirst(ctx context.Context, call template.Call) error {
 	if err != nil {
 		return harness.NotApplied(err)
 	}
+	o.remember(call.Datatype, current)
 	if call.F == "cas" && string(current) != o.values["old"] {
-		return harness.ErrConditionFailed
+		// Only the server can show that it checks the condition, so it gets the version that had the old value, if possible.
+		earlier, wasRead := o.versions.find(o.what.Key, o.values["old"])
+		if !wasRead {
+			return harness.ErrConditionFailed
+		}
+		o.previous, o.isOutdated = slices.Clone(earlier), true
 	}
 
 	for _, t := range call.Requests() {
@@ -238,6 +248,36 @@ func (o *operation) readFirst(ctx context.Context, call template.Call) error {
 		}
 	}
 	return nil
+}
+
+// remember keeps the responses of a read, if a compare-and-set takes its condition from those.
+func (o *operation) remember(datatype string, value []byte) {
+	if cas, exists := o.calls.Find(datatype, "cas"); exists && cas.Uses(template.FromRead) && value != nil {
+		o.versions.add(version{o.what.Key, string(value), slices.Clone(o.previous)})
+	}
+}
+
+// version is a value of a key, with the responses of the read that returned it.
+type version struct {
+	key, value string
+	responses  []template.Response
+}
+
+// versions has the latest reads of a client, the oldest first.
+type versions []version
+
+func (all *versions) add(v version) {
+	const kept = 64
+	*all = append((*all)[max(len(*all)-kept+1, 0):], v)
+}
+
+func (all versions) find(key, value string) ([]template.Response, bool) {
+	for _, v := range slices.Backward(all) {
+		if v.key == key && v.value == value {
+			return v.responses, true
+		}
+	}
+	return nil, false
 }
 
 func referencesTo(t *template.Template, source string) []template.Reference {

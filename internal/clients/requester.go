@@ -27,6 +27,7 @@ type requester struct {
 
 	senders      []openSender
 	subscription subscription
+	versions     versions
 	spare        *requester // for the next attempt of an idempotent write; may be nil
 	sending      outgoing
 	last         Exchange

@@ -47,5 +47,22 @@ func (n *Node) Administer(ctx context.Context, command string) (did string, err 
 	if i < 0 {
 		return "", harness.NotApplied(prose.NoSuch("unknown admin command", command, names))
 	}
-	return n.cluster.spec.Admin[i].Run(ctx, n)
+	if did, err = n.cluster.spec.Admin[i].Run(ctx, n); err == nil {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.administered = append(n.administered, command)
+	}
+	return did, err
+}
+
+// RepeatedCommands returns the commands that have succeeded more than once on this node, in any order.
+func (n *Node) RepeatedCommands() (repeated []string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for i, command := range n.administered {
+		if slices.Contains(n.administered[:i], command) {
+			repeated = append(repeated, command)
+		}
+	}
+	return repeated
 }

@@ -40,7 +40,9 @@ func (l *lifecycle) runHook(ctx context.Context, hook project.Hook) (output stri
 	}
 
 	p := n.inServersImage(Process{Command: hook.Command})
-	p.Env = maps.Collect(maps.All(p.Env))
+	n.mu.Lock()
+	p.Env = maps.Collect(maps.All(n.server.Env))
+	n.mu.Unlock()
 	maps.Copy(p.Env, hook.Env)
 	if hook.WorkingDir != "" {
 		p.Command = slices.Concat([]string{"/bin/sh", "-c", `cd "$0" && exec "$@"`, hook.WorkingDir}, p.Command)

@@ -140,3 +140,19 @@ func (c *Cluster) awaitReportedLeader(ctx context.Context) error {
 		}
 	}
 }
+
+// KnownLeaders returns the nodes that this node takes for leaders. It is not supported for a known datastore, whose
+// replicas the Spec compares.
+func (n *Node) KnownLeaders(ctx context.Context) ([]string, error) {
+	c := n.cluster
+	if !c.led || c.spec.Current != nil || c.spec.Rejoined != nil {
+		return nil, errors.ErrUnsupported
+	}
+	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	defer cancel()
+	names, err := c.leadersKnownTo(ctx, n)
+	if err != nil {
+		return nil, errors.New(err.Error()) // a server's own "unsupported" says nothing about the Spec
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names))), nil
+}

@@ -75,6 +75,17 @@ func (d *deployment) LogSummary(ctx context.Context, node string) (string, error
 	return n.logs.summarize(ctx)
 }
 
+// Transcript returns the newest lines that a node's processes have written, with their times.
+func (d *deployment) Transcript(ctx context.Context, node string) (log nodelog.Transcript, err error) {
+	n := named(d.allNodes, node)
+	for _, p := range n.made() {
+		if !p.helper {
+			err = cmp.Or(err, n.cluster.host.CopyLog(ctx, &log, p.id, time.Time{}, 0))
+		}
+	}
+	return log.Redacted(n.cluster.redact), err
+}
+
 // nodeLogs reads and saves the logs of a node's processes.
 type nodeLogs struct {
 	node     *Node

@@ -61,6 +61,8 @@ type Node struct {
 	processes []process
 	server    Process // as it was last created
 	kept      map[string]io.Closer
+
+	administered []string // each admin command that has succeeded
 }
 
 func newNode(name string, cluster *Cluster) *Node {

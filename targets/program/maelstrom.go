@@ -51,6 +51,7 @@ func (np *nodePlan) checkMaelstrom() error {
 // recommendForMaelstrom changes the defaults to what Maelstrom nodes are written for. They learn about each other from a message
 // instead of placeholders, and lose their state when they are killed.
 func (t *target) recommendForMaelstrom(r *harness.Recommendation) {
+	r.Standard = false // its nodes keep their state in memory, so no fault may restart them
 	r.Nodes = 3
 	r.Rate = maelstromRate
 	r.Nemesis = "partition,pause"

@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/clients/placeholder"
 	"github.com/capsize-dev/capsize/internal/compose/checks"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/invariant"
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/node/hub"
@@ -97,7 +98,7 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 	about.Runtimes = runtimes
 	about.Prototype = nodes.Spec{}.Prototype
 	about.Failover = np.plan.Failover
-	about.Invariants = checks.Invariants(np.plan, loginOf(np.clients.Access()), builtin.Protocols())
+	about.Invariants = np.invariants(np.plan.Checks)
 	if len(np.plan.Calls) == 0 && len(np.promises) > 0 && np.promises[0].Includes(harness.ReadUncommitted) {
 		about.Recommended.Workload = "list-append"
 	}
@@ -105,6 +106,29 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 		about.Settings = lockstep.Settings
 	}
 	return about
+}
+
+// invariants returns some checks, whose queries have this plan's login.
+func (np *nodePlan) invariants(all plans.Checks) []harness.Invariant {
+	p := np.plan
+	p.Checks = all
+	return checks.Invariants(p, loginOf(np.clients.Access()), builtin.Protocols(), func(n *nodes.Node, text string) string {
+		if p.IsCompose() { // whose commands have no placeholders
+			return text
+		}
+		return np.on(n.Member()).Fill(text)
+	})
+}
+
+// scripts returns the shell commands that run on the nodes beside the server.
+func (np *nodePlan) scripts() []clients.Script {
+	all := np.clients.Scripts()
+	for _, check := range np.plan.Checks {
+		if !np.plan.IsCompose() && !invariant.IsQuery(check.Text) {
+			all = append(all, clients.Script{Key: "checks", Text: check.Text})
+		}
+	}
+	return all
 }
 
 // hasImages reports whether the servers run in images, which have their own programs and environment.
@@ -153,7 +177,7 @@ func (np *nodePlan) serverTexts() []string {
 // texts returns all that is expanded for a node, except templates.
 func (np *nodePlan) texts() []string {
 	texts := np.serverTexts()
-	for _, script := range np.clients.Scripts() {
+	for _, script := range np.scripts() {
 		texts = append(texts, script.Text)
 	}
 	return texts

@@ -71,6 +71,9 @@ func newRole(whole plans.Plan, given plans.Role, all harness.Roles) (role, error
 	p.Runtime = whole.Runtime
 	p.Env = variablesOf(slices.Concat(whole.Env, p.Env))
 	p.Show = slices.Concat(whole.Show, p.Show)
+	p.Checks = slices.DeleteFunc(slices.Clone(whole.Checks), func(c plans.Check) bool { // for the files that they need
+		return !slices.ContainsFunc(r.Nodes, func(node string) bool { return c.RunsOn(node, r.Name) })
+	})
 	if r.ServesClients {
 		p.Workload = whole.Workload
 		p.ResolvedWorkload = whole.ResolvedWorkload

@@ -147,12 +147,12 @@ func (s *roleSet) About() harness.About {
 	about.Summary = "your own servers, in " + prose.Counted(len(s.roles), "role")
 	about.Runtimes = runtimesOf(s.roles)
 	about.Failover = s.plan.Failover
+	about.Invariants = s.speaker.invariants(s.plan.Checks)
 	about.Settings = nil
 	about.AdminCommands = nil
 	about.Upgrades = nil
 	about.LabelMessages = nil
 	about.Recommended.Nodes = s.speakerNodes
-	about.Recommended.Standard = false // the other roles may keep their state where no power loss acts
 	if len(s.roles) > 1 {
 		about.Recommended.Nemesis = "" // even a single node that speaks has a network to lose
 	}

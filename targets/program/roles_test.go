@@ -176,8 +176,15 @@ func TestTheRuntimeFollowsFromTheRoles(t *testing.T) {
 }
 
 func TestARoleInheritsTheTimingOfASlowFailover(t *testing.T) {
-	test, complete := mustResolveRoles(t, "roles: {db: {target: postgres/patroni-sync}, "+goApp+"}")
+	plan := "roles: {db: {target: postgres/patroni-sync}, " + goApp + "}"
+	test, _ := mustResolveRoles(t, plan)
 	failover := harness.AboutOf(test.Target).Failover
+	outlastsFailover := func(s harness.Strike) bool { return s.Fault.Name() == "partition:db.leader-or-one" && s.For > failover }
+	if lanes, err := harness.Plan(test); err != nil || !slices.ContainsFunc(lanes[0], outlastsFailover) {
+		t.Errorf("no default partition of the primary outlasts %s: %v, %v", failover, lanes, err)
+	}
+
+	_, complete := mustResolveRoles(t, plan+"\ntime_limit: 2m") // too short for the standard faults
 	if failover != 30*time.Second || complete.Nemesis != "partition:db.leader" || complete.FaultDuration <= failover {
 		t.Errorf("%s lasts %s, and a failover takes %s", complete.Nemesis, complete.FaultDuration, failover)
 	}

@@ -15,7 +15,7 @@ import (
 // needsShell reports whether the plan runs scripts on the nodes. A simulated Go server then runs under the supervisor too, because only
 // programs under one supervisor share a node's files and loopback interface.
 func (t *target) needsShell() bool {
-	return t.plan.Empty != "" || t.clients.FormedScript() != "" || len(t.clients.Scripts()) > 0
+	return t.plan.Empty != "" || t.clients.FormedScript() != "" || len(t.scripts()) > 0
 }
 
 // prepareForSimulation returns the executable of the server or of the client.

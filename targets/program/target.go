@@ -145,6 +145,7 @@ func (t *target) About() harness.About {
 	}
 
 	r := &about.Recommended
+	r.Standard = true
 	r.Nodes = 3
 	if !slices.ContainsFunc(t.serverTexts(), placeholder.NamesNodes) {
 		r.Nodes = 1

@@ -42,7 +42,7 @@ func TestAWipeDoesNotHideAPlantedBug(t *testing.T) {
 	for name, faults := range map[string][]harness.Fault{"before": {isolate, wipe}, "after": {wipe, isolate, isolate}} {
 		t.Run(name, func(t *testing.T) {
 			test := testUnder(t, named(t, "raft/local-reads"), faults)
-			if res := harnesstest.Search(t, 1, test); res.Verdict != harness.Invalid {
+			if res := harnesstest.Search(t, 3, test); res.Verdict != harness.Invalid {
 				t.Errorf("%s: %s", res.Verdict, res.Reason)
 			}
 		})

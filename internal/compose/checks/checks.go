@@ -1,4 +1,4 @@
-// Package checks runs the checks of a plan in the services of its Compose project.
+// Package checks runs the checks of a plan in the services of its Compose project, or on the nodes of any other cluster.
 //
 // A query is one statement. If a service has several nodes, the query runs on those that are primaries at that time.
 //
@@ -21,18 +21,36 @@ import (
 
 // Invariants returns the checks of a plan. login is the plan's own, which applies to the servers that speak the plan's protocol.
 // protocols are those that a service may speak.
-func Invariants(p plans.Plan, login product.Login, protocols []nodes.Protocol) (all []harness.Invariant) {
+// fill expands the placeholders of a command for a node.
+func Invariants(p plans.Plan, login product.Login, protocols []nodes.Protocol, fill func(*nodes.Node, string) string) (
+	all []harness.Invariant,
+) {
 	for _, check := range p.Checks {
 		evaluate := func(ctx context.Context, cluster harness.Cluster) (*harness.InvariantFailure, error) {
-			service := cluster.Nodes()[0].(interface{ Cluster() *nodes.Cluster }).Cluster().Service(check.Service)
+			service := nodesOf(check, cluster)
 			if invariant.IsQuery(check.Text) {
 				return query{text: check.Text, speaks: p.Speaks, login: login, protocols: protocols}.run(ctx, service)
 			}
-			return onEach(service, func(n *nodes.Node) (*harness.InvariantFailure, error) { return RunCommand(ctx, n, check.Text) })
+			return onEach(service, func(n *nodes.Node) (*harness.InvariantFailure, error) {
+				return RunCommand(ctx, n, fill(n, check.Text))
+			})
 		}
 		all = append(all, harness.Invariant{Name: check.Name, Text: check.Text, Evaluate: evaluate})
 	}
 	return all
+}
+
+func nodesOf(check plans.Check, cluster harness.Cluster) (chosen []*nodes.Node) {
+	for _, member := range cluster.Nodes() {
+		role := member.(interface{ Cluster() *nodes.Cluster }).Cluster()
+		if role.Project() != nil {
+			return role.Service(check.Service)
+		}
+		if n := role.Node(member.Name()); check.RunsOn(n.Name(), n.Role().Name) {
+			chosen = append(chosen, n)
+		}
+	}
+	return chosen
 }
 
 // onEach returns the first failure on any of some nodes, or else the first error.

@@ -60,7 +60,10 @@ func (q query) databaseOf(ctx context.Context, n *nodes.Node, service []*nodes.N
 	for _, other := range service {
 		names = append(names, other.Name())
 	}
-	server := product.Server{Login: inspect.LoginOf(n.Cluster().Project(), protocol.Family, names), Port: port, Dial: n.Tunnel}
+	server := product.Server{Port: port, Dial: n.Tunnel}
+	if project := n.Cluster().Project(); project != nil {
+		server.Login = inspect.LoginOf(project, protocol.Family, names)
+	}
 	if protocol.Name == q.speaks {
 		server.Login = inspect.Override(server.Login, q.login)
 		server.TLS = n.TLS()

@@ -145,13 +145,23 @@ func (c Choices) MayHaveApplication(datastores []nodes.Protocol) bool {
 
 // SQLService returns a service that seems to be a SQL database, or "".
 func (c Choices) SQLService(datastores []nodes.Protocol) string {
+	sql := filter(datastores, func(p nodes.Protocol) bool { return p.Name == "postgres" || p.Name == "mysql" })
 	for _, container := range c.project.Containers {
-		for _, p := range datastores {
-			isNamedSo := project.HasAny(programWords(container), p.Family.Words) && !runsOnlyClients(container)
-			if (p.Name == "postgres" || p.Name == "mysql") && (isNamedSo || c.ListenerOf(container.Node).Port == p.Port) {
-				return container.Service
-			}
+		if _, isSQL := c.DatastoreOf(container.Node, sql); isSQL {
+			return container.Service
 		}
 	}
 	return ""
+}
+
+// DatastoreOf returns the protocol of the known datastore that a node runs, as far as the project's files show that.
+func (c Choices) DatastoreOf(node string, datastores []nodes.Protocol) (_ nodes.Protocol, isKnown bool) {
+	container := c.project.Container(node)
+	for _, p := range datastores {
+		isNamedSo := project.HasAny(programWords(container), p.Family.Words) && !runsOnlyClients(container)
+		if isNamedSo || c.ListenerOf(node).Port == p.Port {
+			return p, true
+		}
+	}
+	return nodes.Protocol{}, false
 }

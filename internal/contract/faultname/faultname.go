@@ -28,6 +28,9 @@ type Name struct {
 	Sites    []string // call sites, or [Any] alone
 }
 
+// PrefersLeader reports whether the fault hits a leader if there is one, and otherwise any node.
+func (n Name) PrefersLeader() bool { return strings.HasSuffix(n.Selector, LeaderOrOne) }
+
 // Parse splits a name that a fault's Name method has returned. It checks nothing, so it also accepts the names of a user's faults.
 func Parse(fault string) Name {
 	var n Name

@@ -17,6 +17,18 @@ func Rest(failover time.Duration) time.Duration {
 	return min(max(failover/5, MinRest), maxRest)
 }
 
+// QuickFailover is assumed for a target that does not state its failover time.
+const QuickFailover = 2 * time.Second
+
+// ClusterRest is the [Rest] of a datastore. One that fails over quickly needs less than an application, whose services
+// must reconnect.
+func ClusterRest(failover time.Duration) time.Duration {
+	if failover <= QuickFailover {
+		return time.Second
+	}
+	return Rest(failover)
+}
+
 // ApplicationRate fills a connection pool within seconds if requests hang, and most applications sustain it on a laptop.
 const ApplicationRate = 30
 

@@ -49,6 +49,16 @@ func (d Damage) HadHit(node string, at time.Duration) bool {
 	return slices.ContainsFunc(d, func(s history.Strike) bool { return s.Start <= at && slices.Contains(s.Damaged, node) })
 }
 
+// Remaining leaves out the damage that a wipe had removed from a node by some time.
+func (d Damage) Remaining(node string, at time.Duration, strikes []history.Strike) Damage {
+	return slices.DeleteFunc(slices.Clone(d), func(damage history.Strike) bool {
+		return slices.ContainsFunc(strikes, func(s history.Strike) bool {
+			isWipe := s.State == history.Healed && s.Effects.ErasesDisks && slices.Contains(s.Nodes, node)
+			return isWipe && s.Began > damage.Start && s.End < at
+		})
+	})
+}
+
 func (d Damage) hadBegun(at time.Duration) bool {
 	return slices.ContainsFunc(d, func(s history.Strike) bool { return s.Start <= at })
 }

@@ -7,9 +7,20 @@ import (
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-// MustConverge reports whether [consistency.Converges] itself is promised or required. Where a stronger guarantee is, its check is enough.
+// MustConverge reports whether [consistency.Converges] itself is promised or required. Where a stronger guarantee is, its check is enough,
+// unless the final reads have differed.
 func MustConverge(info record.RunInfo, c consistency.Checker) bool {
-	return OnlyConverges(c) || slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), consistency.Converges) && consistency.Convergence(c) != nil
+	isStated := slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), consistency.Converges)
+	return OnlyConverges(c) || (isStated || info.Aftermath.ReplicasDiffered) && consistency.Convergence(c) != nil
+}
+
+// IsHeldTo reports whether a guarantee follows from those that are promised, required or assumed.
+func IsHeldTo(info record.RunInfo, c consistency.Checker, g consistency.Guarantee) bool {
+	held := slices.Concat(info.Promises, info.Require.Guarantees)
+	if len(info.Promises) == 0 && c != nil {
+		held = append(held, c.Guarantee())
+	}
+	return slices.ContainsFunc(held, func(stronger consistency.Guarantee) bool { return stronger.Includes(g) })
 }
 
 // IsOneDurableNode reports whether the cluster is a single node that promises [consistency.Durable]. A vendor promises [consistency.Converges] for any number of

@@ -52,7 +52,7 @@ func JournalReplayOf(rec Record, findings []record.Finding) record.JournalReplay
 		returnsLater := func(op record.OpResult) bool {
 			return op.ReturnMS == nil || latency.FromMillis(*op.ReturnMS) >= powerLoss
 		}
-		return !f.Erased && (len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, returnsLater))
+		return !f.Erased && f.At >= 0 && (len(f.Ops) == 0 || slices.ContainsFunc(f.Ops, returnsLater))
 	}
 	first := slices.IndexFunc(findings, mayFollow)
 	if first < 0 {

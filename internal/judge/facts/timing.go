@@ -3,6 +3,7 @@ package facts
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
@@ -70,4 +71,15 @@ func Stalls(events []record.Event) string {
 	}
 	return fmt.Sprintf("capsize stalled %d times, for up to %s; the first stall ended at %s", times, prose.HowLong(longest.For),
 		prose.At(first.At))
+}
+
+// LoggingDelay is how long after a heal a process may still be reporting what the fault did to it.
+const LoggingDelay = 2 * time.Second
+
+// WasStarved reports whether a line that a node logged at some time may be about a fault that took away its disk or its
+// memory.
+func WasStarved(node string, logged time.Duration, strikes []history.Strike) bool {
+	return slices.ContainsFunc(strikes, func(s history.Strike) bool {
+		return s.MayEnd && slices.Contains(s.Nodes, node) && s.Overlaps(logged-LoggingDelay, logged)
+	})
 }

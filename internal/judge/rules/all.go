@@ -26,6 +26,7 @@ var All = []*Rule{
 	reportsAfterWipe,
 
 	// What the responses and the nodes show, and what explains it.
+	ignoredCondition,
 	anomalies,
 	corruptValues,
 	failedAssertions,
@@ -63,6 +64,7 @@ var All = []*Rule{
 	failureUnderLoad,
 	lastingOutage,
 	stuckReplica,
+	notAsBefore,
 	unreadableKey,
 	outageInHistory,
 	unreadWithoutRetry,
@@ -73,6 +75,7 @@ var All = []*Rule{
 	outageAfterDamage,
 	outageNeedingOperator,
 	outageWithUnreliableTiming,
+	starvedNodes,
 	brokenReplica,
 	onlyCopyDamaged,
 	weakEvidenceOfOutage,
@@ -120,12 +123,15 @@ var All = []*Rule{
 	unsimulatedEvents,
 	simulatorLimits,
 	untestedFailover,
+	unreachedSituations,
+	replicaTurns,
 
 	// What qualifies the verdict.
 	otherwiseInconclusive,
 	testChoices,
 	unmetAssertions,
 	riskySettings,
+	changedAddress,
 	uncheckedRejections,
 	rateLimitedRequests,
 	restartedServices,

@@ -120,6 +120,10 @@ func crashFinding(cause string, events []record.Event, rec facts.Record) record.
 		f.Name = failureInLog
 		f.Summary = fmt.Sprintf("%s logged a failure: %s", e.Node, cause)
 		switch {
+		case e.Written > 0:
+			f.At = e.Written
+			f.Explanation = fmt.Sprintf("The process on %s reported the failure at %s.", e.Node, prose.At(e.Written))
+			f.Faults = checking.FaultsDuring(rec.History.Strikes, e.Written, e.Written)
 		case wasFoundBeforeFault(e, rec.History.Strikes):
 			f.At = e.At
 			f.Explanation = fmt.Sprintf("The process on %s reported the failure before %s.", e.Node, prose.At(e.At))

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/judge/crash"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/nodelog"
+	"github.com/capsize-dev/capsize/internal/text/prose"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -49,20 +51,25 @@ func isStartupFailure(e record.Event, rec facts.Record) bool {
 // latestTime returns the latest time at which an event can have happened. A failure was in a log before the search that found it.
 func latestTime(e record.Event) time.Duration {
 	if e.Kind == record.NodeLogged {
-		return e.At - time.Nanosecond
+		return cmp.Or(e.Written, e.At-time.Nanosecond)
 	}
 	return e.At
 }
 
 var failureOfDamagedNode = &Rule{
-	ID:     "failure-of-damaged-node",
-	Stage:  Screen,
-	Doc:    "A node whose files were damaged may exit or fail in any way, because that is one way to detect the damage.",
+	ID:    "failure-of-damaged-node",
+	Stage: Screen,
+	Doc: "A node whose files were damaged may exit or fail in any way, because that is one way to detect the damage. That ends " +
+		"when its disk is wiped.",
 	Remedy: remedy.Textf("read the node's log to see how it detected the damage"),
 	Apply: func(p *Pass) {
 		d := p.Damage()
 		p.Discount(func(e record.Event) bool {
-			return (endsProcess(e) || e.Kind == record.AssertionFailed) && d.HadHit(e.Node, latestTime(e))
+			remaining := d
+			if e.Kind != record.NodeLogged || e.Written != 0 { // or else it may have been logged before any wipe
+				remaining = d.Remaining(e.Node, latestTime(e), p.History.Strikes)
+			}
+			return (endsProcess(e) || e.Kind == record.AssertionFailed) && remaining.HadHit(e.Node, latestTime(e))
 		})
 	},
 }
@@ -89,19 +96,26 @@ func assertsOnIOError(e record.Event, strikes []history.Strike) bool {
 var failureOfStarvedNode = &Rule{
 	ID:    "failure-of-starved-node",
 	Stage: Screen,
-	Doc: "A process may exit while a fault takes away its disk or its memory. A failure in its log is excused unless it was there " +
-		"before the node's first such fault. That excuses neither a data race nor a failed assertion.",
+	Doc: "A process may exit while a fault takes away its disk or its memory. It may log a failure then, and for " +
+		prose.HowLong(facts.LoggingDelay) + " after the heal. A failure whose time is not known is excused unless it was in the " +
+		"log before the node's first such fault. That excuses neither a data race nor a failed assertion.",
 	Remedy: remedy.Textf("read the node's log to see how it handled the fault"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {
-			starves := func(s history.Strike) bool {
-				wasActive := s.Overlaps(e.At, e.At)
-				if e.Kind == record.NodeLogged { // nothing says how long ago it was logged
-					wasActive = s.Struck() && s.Start <= latestTime(e)
-				}
-				return s.MayEnd && wasActive && slices.Contains(s.Nodes, e.Node)
-			}
-			return endsProcess(e) && !nodelog.Unsound(e.Log) && slices.ContainsFunc(p.History.Strikes, starves)
+			return endsProcess(e) && !nodelog.Unsound(e.Log) && isStarved(e, p.History.Strikes)
 		})
 	},
+}
+
+func isStarved(e record.Event, strikes []history.Strike) bool {
+	if e.Written != 0 {
+		return facts.WasStarved(e.Node, e.Written, strikes)
+	}
+	return slices.ContainsFunc(strikes, func(s history.Strike) bool {
+		wasActive := s.Overlaps(e.At, e.At)
+		if e.Kind == record.NodeLogged { // nothing says how long ago it was logged
+			wasActive = s.Struck() && s.Start <= latestTime(e)
+		}
+		return s.MayEnd && wasActive && slices.Contains(s.Nodes, e.Node)
+	})
 }

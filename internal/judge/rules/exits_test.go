@@ -7,6 +7,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 const (
@@ -108,3 +109,27 @@ var _ = register(
 		},
 	},
 )
+
+func TestAnExcuseForAFailureEndsWithItsCause(t *testing.T) {
+	for written, want := range map[time.Duration]string{
+		faultEnd + facts.LoggingDelay: "valid", faultEnd + facts.LoggingDelay + ms: "invalid",
+	} {
+		r := datastore()
+		r.inject("full", history.Effects{FillsDisks: true}, "n3")
+		r.fault().MayEnd = true
+		r.event(record.Event{Kind: record.NodeLogged, Node: "n3", At: finalStart, Written: written, Log: panicLog})
+		if j := judgeRun(t.Context(), r); j.Decision.Verdict.String() != want {
+			t.Errorf("a panic at %s is %s, want %s", written, describe(j), want)
+		}
+	}
+
+	for wiped, want := range map[string]string{"n2": "valid", "n3": "invalid"} {
+		r := datastore()
+		r.damage("n3")
+		r.injectAt(10*sec, "wipe", history.Effects{Restarts: true, ErasesDisks: true}, wiped)
+		r.crash("n3", 15*sec)
+		if j := judgeRun(t.Context(), r); j.Decision.Verdict.String() != want {
+			t.Errorf("after a wipe of %s, a crash of the damaged n3 is %s, want %s", wiped, describe(j), want)
+		}
+	}
+}

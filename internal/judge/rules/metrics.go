@@ -12,7 +12,9 @@ import (
 
 // This file is about the availability, the recovery time and the latency that a user requires, and about what distorts them.
 
-var unloadHost = remedy.Textf("repeat the run on a host with less other work, or with a lower %s", remedy.Set("rate"))
+// UnloadHost is the remedy for a run on an overloaded host.
+var UnloadHost = remedy.Textf("repeat the run on a quieter host, with a lower %s, or with %s",
+	remedy.Set("rate"), remedy.Set("runtime", record.VirtualRuntime))
 
 var missedMetrics = &Rule{
 	ID:    "missed-metric",
@@ -73,7 +75,7 @@ var stalledHost = &Rule{
 	ID:     "stalled-host",
 	Stage:  Remark,
 	Doc:    "If capsize itself stalled, the host was overloaded. The responses still count, but timeouts and latencies are inconclusive.",
-	Remedy: unloadHost,
+	Remedy: UnloadHost,
 	Apply: func(p *Pass) {
 		if stalls := facts.Stalls(p.Events); stalls != "" {
 			p.Note("%s", stalls)

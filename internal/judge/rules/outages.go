@@ -94,7 +94,8 @@ var outageNeedingOperator = &Rule{
 	ID:    "outage-needing-operator",
 	Stage: Excuse,
 	Doc: "The system is not blamed for a failure to recover if its vendor documents that it needs an operator after losing a majority, " +
-		"and the faults have hit a majority of the nodes. The faults need not overlap.",
+		"and the faults have hit a majority of the nodes. The faults need not overlap, but those before a default fault do not " +
+		"count, because that one waited until every node served again.",
 	Remedy: remedy.Textf("to test recovery, aim all faults at the same minority of the nodes"),
 	Apply: func(p *Pass) {
 		excuseLapses(p, func(Claim) string { return needsOperator(p.Record) })
@@ -104,8 +105,12 @@ var outageNeedingOperator = &Rule{
 // needsOperator says why the system may be waiting for an operator, or returns "". The faults need not overlap, because a node that
 // was restarted may not have rejoined when the next one fails.
 func needsOperator(rec facts.Record) string {
+	isOneLane := !slices.ContainsFunc(rec.History.Strikes, func(s history.Strike) bool { return s.Lane > 0 })
 	var affected []string
 	for _, s := range rec.History.Strikes {
+		if s.Struck() && s.Paced && isOneLane {
+			affected = nil
+		}
 		if s.Struck() {
 			affected = append(affected, s.Nodes...)
 		}
@@ -122,7 +127,7 @@ var outageWithUnreliableTiming = &Rule{
 	Doc: fmt.Sprintf("The system is not blamed for a failure to recover if the run's timing is unreliable: capsize itself stalled, clients got "+
 		"responses for less than %s of the time before the first fault, or a thread waited for a time of a skewed clock.",
 		prose.Percent(facts.HardlyServed)),
-	Remedy: unloadHost,
+	Remedy: UnloadHost,
 	Apply: func(p *Pass) {
 		excuseLapses(p, func(Claim) string { return p.Metrics.UnreliableTiming })
 	},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
 // outage returns a run in which no write succeeds after the heal.
@@ -117,6 +118,19 @@ func TestAFailureOfCapsizesClientsIsNoOutage(t *testing.T) {
 		}
 		if j := judgeRun(t.Context(), r); len(j.Findings) != want {
 			t.Errorf("the clients have failed: %t; %s", hasFailed, describe(j))
+		}
+	}
+}
+
+func TestARecoveryEndsTheNeedForAnOperator(t *testing.T) {
+	for isPaced, want := range map[bool]string{false: "unknown", true: "invalid"} {
+		r := datastore()
+		r.Info.ManualRecovery = "bootstrap the cluster again"
+		r.injectAt(10*sec, "pause", history.Effects{Pauses: true}, "n2")
+		r.History.Strikes[1].Paced = isPaced
+		r.relapse(facts.MinOutage)
+		if j := judgeRun(t.Context(), r); j.Decision.Verdict.String() != want {
+			t.Errorf("with paced=%t, the run is %s, want %s", isPaced, describe(j), want)
 		}
 	}
 }

@@ -45,13 +45,15 @@ func sorted(claims []Claim, rec facts.Record) []Claim {
 	return claims
 }
 
-// classOf is lower for a violation than for any other finding, and among those lower for lost data.
+// classOf is lower for a violation than for any other finding. Among those, it is lower for lost data, and for a
+// violation that outlasts the run, which is the likely cause of the others.
 func classOf(c Claim) int {
 	class := 0
 	if !facts.IsViolation(&c.Finding) {
 		class = 2
 	}
-	if c.Guarantee != consistency.Durable {
+	isLasting := class == 0 && (c.Name == consistency.Divergence || c.Rule == ignoredCondition)
+	if c.Guarantee != consistency.Durable && !isLasting {
 		class++
 	}
 	return class

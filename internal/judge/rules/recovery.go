@@ -169,7 +169,7 @@ var recoveredInTime = &Rule{
 	Remedy:    readLogsAfterHeal,
 	Condition: caughtUp,
 	Apply: func(p *Pass) {
-		if lacksRecovery(p) && !p.HasFound(stuckReplica) { // that rule says why
+		if lacksRecovery(p) && !p.HasFound(stuckReplica) && !p.HasFound(notAsBefore) { // those rules say why
 			p.Doubt("the cluster did not recover in time for the final reads")
 		}
 	},

@@ -14,9 +14,10 @@ import (
 var riskySettings = &Rule{
 	ID:    "risky-setting",
 	Stage: Remark,
-	Doc: "The datastore of a Compose project reports the settings that decide what it can lose, and when it stops. If such a value can cause " +
+	Doc: "Each datastore of a Compose project reports the settings that decide what it can lose, and when it stops. If such a value can cause " +
 		"a finding or a long outage of the run, the report says what to change. A setting about syncing counts only if a power loss or a " +
-		"crash explains the example of the finding. Any other risky value gets a note.",
+		"crash explains the example of the finding. Any other risky value gets a note, " +
+		"unless it is that of an application's dependency, which may be only a cache.",
 	Remedy: remedy.Textf("change the setting, and repeat the run"),
 	Apply: func(p *Pass) {
 		for _, e := range p.EventsOf(record.SettingSeen) {
@@ -25,9 +26,13 @@ var riskySettings = &Rule{
 				continue
 			}
 			clause := fmt.Sprintf("with %s, %s", s, s.Risk.Effect)
+			isDependency := p.Info.Application != nil && !p.Info.Roles.Serves(e.Node)
+			if isDependency {
+				clause = fmt.Sprintf("with %s in %s, %s", s, p.Info.Roles.Of(e.Node).Name, s.Risk.Effect)
+			}
 			if slices.ContainsFunc(s.Risk.Harms, func(h hazard.Harm) bool { return shows(p, h, s.Risk.Operations) }) {
 				p.Recommend("%s; %s", clause, s.Risk.Change)
-			} else {
+			} else if !isDependency {
 				p.Note("%s", clause)
 			}
 		}

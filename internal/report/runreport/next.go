@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/judge/rules"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
@@ -151,6 +152,9 @@ func unknownSteps(in figure.Input) []step {
 	}
 
 	var steps []step
+	if stalls := facts.Stalls(in.Events); stalls != "" && strings.Contains(r.Reason, stalls) {
+		return []step{stepf("%s", rules.UnloadHost)} // the errors and the idle faults may all follow from that
+	}
 	if comparesOneNode(in) {
 		steps = append(steps, stepf(`use more %s, or replace "converges" with "durable" to check that one node keeps its writes`,
 			remedy.Set("nodes")))

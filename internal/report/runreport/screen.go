@@ -132,7 +132,8 @@ func evidenceLines(in figure.Input, options layout.TextOptions, limits textLayou
 		if note == rules.UntestedCrashes.String() {
 			return crashCommand(in, options.Rerun) != ""
 		}
-		return slices.ContainsFunc(caveatsOf(in), func(c caveat) bool { return c.note == note })
+		isCaveat := slices.ContainsFunc(caveatsOf(in), func(c caveat) bool { return c.note == note })
+		return isCaveat || strings.HasPrefix(note, rules.Untested)
 	}
 	remarks = slices.Concat(remarks, p.notes(r, slices.DeleteFunc(slices.Clone(r.Notes), isStanding)))
 	for _, s := range remarks[:min(len(remarks), p.remarks)] {
@@ -185,6 +186,11 @@ func (p *printer) scope(in figure.Input, options layout.TextOptions) {
 		p.seeds(*options.Seeds)
 	}
 
+	for _, note := range r.Notes {
+		if what, isUntested := strings.CutPrefix(note, rules.Untested); isUntested {
+			p.Labelled("untested", layout.Clean(what, layout.MaxSentenceLength))
+		}
+	}
 	var untested []string
 	for _, c := range caveatsOf(in) {
 		untested = append(untested, c.what)

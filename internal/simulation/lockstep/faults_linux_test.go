@@ -44,7 +44,9 @@ var symptoms = []struct {
 func underFault(t *testing.T, name, flags string) outcome {
 	t.Helper()
 	o := plan{
-		server: monitoredStore, flags: "--nodes 3 --time-limit 4s " + flags, schedule: []string{fault(name, time.Second, 2*time.Second)},
+		// With that promise, the final reads need no elections, whose partitions the monitors would report.
+		server: monitoredStore, flags: "--nodes 3 --time-limit 4s --promises linearizable,converges " + flags,
+		schedule: []string{fault(name, time.Second, 2*time.Second)},
 	}.run(t)
 	if len(o.History.Strikes) != 1 {
 		t.Fatalf("the run has %d faults, want 1\n%s", len(o.History.Strikes), o.output)

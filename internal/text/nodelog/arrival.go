@@ -95,6 +95,25 @@ func (t Transcript) Lines() iter.Seq2[[]byte, time.Time] {
 	}
 }
 
+// Failures returns the failures among the lines whose times are known and wanted, each with its time.
+func (t Transcript) Failures(isWanted func(time.Time) bool) iter.Seq2[Failure, time.Time] {
+	return func(yield func(Failure, time.Time) bool) {
+		var scanner Scanner
+		var times arrivals
+		for line, at := range t.Lines() {
+			if !at.IsZero() && isWanted(at) {
+				times = append(times, Arrival{Offset: scanner.size, UnixMicro: at.UnixMicro()})
+				_, _ = scanner.Write(line)
+			}
+		}
+		for _, failure := range scanner.Failures() {
+			if !yield(failure, time.UnixMicro(times.since(failure.start)[0].UnixMicro)) {
+				return
+			}
+		}
+	}
+}
+
 // Redacted returns the transcript without its secrets. In the rare case that a secret spans two arrivals, the result has none.
 func (t Transcript) Redacted(redact func(string) string) Transcript {
 	whole := []byte(redact(string(t.Text)))
