@@ -34,8 +34,8 @@ type Clause struct {
 	Tolerated []string
 	// Breach says what the server did if the outcome is neither wanted nor tolerated, such as "accepted a stale token".
 	Breach string
-	// Effect, if set, is a read that holds if the call has taken effect. A call that succeeded instead of being rejected is
-	// then a violation. Without that proof, the client may only have mistaken a rejection for a success.
+	// Effect, if set, is a read that holds if the call has taken effect. A call that succeeded instead of being
+	// rejected is then a violation. Without that proof, the client may only have mistaken a rejection for a success.
 	Effect *Clause
 	// Required refuses the run after a breach, even if the workload could do without the operation. It is for a breach that shows a
 	// mistake in the plan.

@@ -25,7 +25,8 @@ func (r *run) mustBeAsBefore() bool {
 	return r.info.Command != "" && isHealed && len(facts.DamageIn(h.Strikes)) == 0
 }
 
-// awaitAsBefore repeats a probe until it returns nil. If it never does before the deadline, the last result is recorded.
+// awaitAsBefore repeats a probe until it returns nil. If it never does before the deadline, the last result is
+// recorded.
 func (r *run) awaitAsBefore(ctx context.Context, deadline time.Time, probe func() *record.Relapse) {
 	defer r.postponeDeadlines(settledBy)
 	from := time.Since(r.info.Origin)
@@ -57,7 +58,7 @@ func (r *run) observeReadiness(ctx context.Context, began time.Time, err error) 
 	}
 
 	relapse.Node = member.UnreadyNode()
-	if len(earlier) > 0 && earlier[0].Node == relapse.Node {
+	if len(earlier) > 0 { // if several are not ready, the error names any of them
 		relapse.From = earlier[0].From
 	}
 	relapse.Subject = relapse.Node + " was still not ready"
@@ -97,8 +98,8 @@ func (r *run) testLeaders(ctx context.Context) {
 	}
 }
 
-// leadershipProblem returns a clause if no node knows a leader, or if several each name only themselves. Nodes that name
-// several leaders together have shards.
+// leadershipProblem returns a clause if no node knows a leader, or if several each name only themselves. Nodes that
+// name several leaders together have shards.
 func leadershipProblem(ctx context.Context, role []Node) string {
 	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
 	defer cancel()
@@ -127,7 +128,8 @@ func leadershipProblem(ctx context.Context, role []Node) string {
 	return ""
 }
 
-// repeatingNode knows which of its commands have succeeded more than once. Any other may work only once, as a join does.
+// repeatingNode knows which of its commands have succeeded more than once. Any other may work only once, as a join
+// does.
 type repeatingNode interface {
 	Administrable
 	RepeatedCommands() []string

@@ -101,7 +101,8 @@ func (r *run) checkContract(ctx context.Context) error {
 		isWanted := !slices.Contains(r.test.Without, result.clause.Operation())
 		if result.standing == ignored && isWanted && r.info.IgnoredCondition == nil {
 			r.info.IgnoredCondition = &record.IgnoredCondition{
-				Node: result.node, Breach: result.clause.Breach, Request: result.response.Request, Response: result.response.Text,
+				Node: result.node, Breach: result.clause.Breach, Request: result.response.Request,
+				Response: result.response.Text,
 			}
 		}
 		if !result.broken() {

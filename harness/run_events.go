@@ -142,10 +142,12 @@ func (r *run) searchBetweenFaults(ctx context.Context, node string) {
 		return
 	}
 	strikes := r.lanes.snapshot()
-	if !slices.ContainsFunc(strikes, func(s history.Strike) bool { return s.MayEnd && slices.Contains(s.Nodes, node) }) {
+	starves := func(s history.Strike) bool { return s.MayEnd && slices.Contains(s.Nodes, node) }
+	if !slices.ContainsFunc(strikes, starves) {
 		return
 	}
-	log, _ := contain.Call(ctx, 0, func(ctx context.Context) (nodelog.Transcript, error) { // the other search reports an error
+	// the other search reports an error
+	log, _ := contain.Call(ctx, 0, func(ctx context.Context) (nodelog.Transcript, error) {
 		return cluster.Transcript(ctx, node)
 	})
 

@@ -11,7 +11,8 @@ import (
 // starvationInterval is how often the nodes' waits for a CPU are read.
 const starvationInterval = 2 * time.Second
 
-// watchStarvation returns the periods in which some thread of a node waited for a CPU for most of the time, until ctx ends.
+// watchStarvation returns the periods in which some thread of a node waited for a CPU for most of the time, until ctx
+// ends.
 func (r *run) watchStarvation(ctx context.Context, origin time.Time) (starved []record.Period) {
 	meter := cpuwait.NewMeter()
 	for from := time.Since(origin); ctx.Err() == nil; Wait(ctx, starvationInterval) {

@@ -36,15 +36,18 @@ func (r *run) examineReplicas(ctx context.Context) {
 	}
 }
 
-// needsTurns reports whether faults may have left a replica with other data than the final reads have shown. A search of
-// a target in Go does without the turns, because its own [Recoverer] compares the replicas.
+// needsTurns reports whether faults may have left a replica with other data than the final reads have shown. A search
+// of a target in Go does without the turns, because its own [Recoverer] compares the replicas.
 func (r *run) needsTurns() bool {
 	h := r.strikesSoFar()
 	_, isHealed := facts.LastHeal(h)
-	isWhole := r.isServing && r.info.Recovered && len(r.info.Aftermath.Relapses) == 0 && len(facts.DamageIn(h.Strikes)) == 0
-	checker := r.test.Workload.Checker
-	return isHealed && isWhole && (r.info.Command != "" || r.isPaced()) && r.info.Application == nil && len(r.serving) > 1 &&
-		facts.IsHeldTo(r.info, checker, Durable) && !facts.MustConverge(r.info, checker) // or each replica has been read
+	hasRecovered := r.isServing && r.info.Recovered && len(r.info.Aftermath.Relapses) == 0
+	isWhole := isHealed && hasRecovered && len(facts.DamageIn(h.Strikes)) == 0
+	isReplicated := r.info.Application == nil && len(r.serving) > 1
+	// If the nodes must converge, each has already been read.
+	mayHideLoss := facts.IsHeldTo(r.info, r.test.Workload.Checker, Durable) &&
+		!facts.MustConverge(r.info, r.test.Workload.Checker)
+	return isWhole && isReplicated && mayHideLoss && (r.info.Command != "" || r.isPaced())
 }
 
 // giveTurns returns the nodes that are still waiting if there is an error.
@@ -79,7 +82,9 @@ func (r *run) giveTurns(ctx context.Context, waiting []Node) ([]Node, error) {
 }
 
 // giveTurn tries to make the first waiting node the leader. It returns the one whose data was read, or "".
-func (r *run) giveTurn(ctx context.Context, network Network, waiting []Node, patience time.Duration) (_ string, err error) {
+func (r *run) giveTurn(ctx context.Context, network Network, waiting []Node, patience time.Duration) (
+	examined string, err error,
+) {
 	isWaiting := func(n Node) bool { return slices.Contains(namesOf(waiting), n.Name()) }
 	leader := r.awaitLeader(ctx, nil, patience)
 	if leader == nil {
@@ -179,7 +184,9 @@ func (r *run) soleLeader(ctx context.Context) Node {
 	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
 	defer cancel()
 	names, _ := contain.Call(ctx, callGrace, cluster.Leaders) // an error leaves it unknown
-	leaders := slices.DeleteFunc(slices.Clone(r.serving), func(n Node) bool { return !slices.Contains(names, n.Name()) })
+	leaders := slices.DeleteFunc(slices.Clone(r.serving), func(n Node) bool {
+		return !slices.Contains(names, n.Name())
+	})
 	if len(leaders) != 1 {
 		return nil
 	}
@@ -202,9 +209,12 @@ type distinct struct {
 func (d *distinct) Next(ask Ask) (Call, bool) {
 	for {
 		call, more := d.from.Next(ask)
-		if key := facts.FinalKeyOf(call.Key, call.Value); !more || !d.made[key] {
+		if !more {
+			return call, false
+		}
+		if key := facts.FinalKeyOf(call.Key, call.Value); !d.made[key] {
 			d.made[key] = true
-			return call, more
+			return call, true
 		}
 	}
 }

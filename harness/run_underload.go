@@ -25,7 +25,8 @@ const (
 	backlogTimeout = 15 * time.Second
 	// lull is long enough for quick jobs to finish, and short enough for a power loss to still find unsynced writes.
 	lull = 250 * time.Millisecond
-	// burstBuildup is how long requests are held back, so that their jobs keep a worker busy when they are released together.
+	// burstBuildup is how long requests are held back, so that their jobs keep a worker busy when they are released
+	// together.
 	burstBuildup = 500 * time.Millisecond
 	// monitorInterval is how often a [loadMonitor] reads the history.
 	monitorInterval = 250 * time.Millisecond

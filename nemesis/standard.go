@@ -163,7 +163,8 @@ func (s *Standard) addTurns(served group, untilFailover time.Duration) {
 				turns++
 			}
 		}
-		turn := step{fault: fault, limit: untilFailover, expected: pacing.Observation, isExtra: true, isLeaderless: true}
+		turn := step{fault: fault, limit: untilFailover, expected: pacing.Observation, isExtra: true,
+			isLeaderless: true}
 		s.round = append(s.round, slices.Repeat([]step{turn}, max(served.size-turns, 0))...)
 	}
 }
@@ -355,7 +356,8 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
 			isOptional := needsSpecialDisk || step.isExtra
 			strikes = append(strikes, harness.Strike{
-				At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional, Leaderless: step.isLeaderless,
+				At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional,
+				Leaderless: step.isLeaderless,
 			})
 			if !step.isLeaderless { // the next fault must not wait for one that is omitted
 				earliest += min(limit, pacing.Observation) + s.rest

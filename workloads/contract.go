@@ -75,7 +75,8 @@ func registerContract(key string, base int64) []harness.Clause {
 		{
 			// Status 404 may mean that the key is missing, rather than the operation.
 			Rule: "A compare-and-set on a new register is rejected", Call: swap(otherKey(key), 7, rejected),
-			Want: mismatch, Tolerated: []string{harness.CallUnsupported}, Breach: casUnwritten, Effect: wrote(otherKey(key), rejected),
+			Want: mismatch, Tolerated: []string{harness.CallUnsupported}, Breach: casUnwritten,
+			Effect: wrote(otherKey(key), rejected),
 		},
 		{
 			Rule: "A compare-and-set that expects the wrong value is rejected", Call: swap(key, 6, 8),

@@ -41,8 +41,8 @@ func addEffects(l *strikeLine) {
 	}
 }
 
-// addEffectsOfSituations supplies the effects by which the default faults are told apart. Releases up to 94410458 did not
-// record them.
+// addEffectsOfSituations supplies the effects by which the default faults are told apart. Releases up to 94410458 did
+// not record them.
 func addEffectsOfSituations(l *strikeLine) {
 	if kind := faultname.Kind(l.Fault); l.Struck() && l.Paced {
 		l.Effects.Stops = l.Effects.Stops || kind == "roll" || kind == "stop"

@@ -152,7 +152,8 @@ func (p Plan) checkPlaces(roles harness.Roles) error {
 	}
 	for _, check := range p.Checks {
 		if !p.IsCompose() && !slices.Contains(places, check.Service) {
-			return p.refuseCheck(check, "the check %q has an %v", check.Name, prose.NoSuch("unknown node", check.Service, places))
+			return p.refuseCheck(check, "the check %q has an %v", check.Name,
+				prose.NoSuch("unknown node", check.Service, places))
 		}
 	}
 	return nil

@@ -186,7 +186,8 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 		for _, s := range strikes {
 			p.Nemesis = ""
 			p.Schedule = append(p.Schedule, nemesis.Line{At: s.At, When: s.When.String(), For: s.For, Until: s.Until.String(),
-				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless})
+				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced,
+				Leaderless: s.Leaderless})
 		}
 	}
 	return p, nil

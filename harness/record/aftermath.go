@@ -9,8 +9,8 @@ type Aftermath struct {
 	// ReplicasDiffered is true if the final reads were repeated because the nodes disagreed, although the system
 	// promises more than that they converge.
 	ReplicasDiffered bool `json:"replicas_differed,omitempty"`
-	// TurnsFrom is when capsize began to cut off nodes, so that each replica would lead while the final reads were repeated.
-	// It is 0 if it did not.
+	// TurnsFrom is when capsize began to cut off nodes, so that each replica would lead while the final reads were
+	// repeated. It is 0 if it did not.
 	TurnsFrom time.Duration `json:"turns_from_ns,omitempty"`
 	// Unexamined has the replicas that had no such turn. WhyUnexamined is a clause.
 	Unexamined    []string `json:"unexamined,omitempty"`

@@ -161,9 +161,11 @@ type RunInfo struct {
 	// WithoutAssertions has the [Executable].WithoutAssertions of all servers, as NODE:PATH.
 	WithoutAssertions []string `json:"without_assertions,omitempty"`
 
-	// IgnoredCondition is set if the contract check saw a conditional write take effect although its condition was false.
+	// IgnoredCondition is set if the contract check saw a conditional write take effect although its condition was
+	// false.
 	IgnoredCondition *IgnoredCondition `json:"ignored_condition,omitempty"`
-	// Starved has the periods in which some thread of a node waited for a CPU for most of the time. Only Linux tells that.
+	// Starved has the periods in which some thread of a node waited for a CPU for most of the time. Only Linux tells
+	// that.
 	Starved   []Period  `json:"starved,omitempty"`
 	Aftermath Aftermath `json:"aftermath,omitzero"`
 

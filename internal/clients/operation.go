@@ -227,7 +227,8 @@ func (o *operation) readFirst(ctx context.Context, call template.Call) error {
 	}
 	o.remember(call.Datatype, current)
 	if call.F == "cas" && string(current) != o.values["old"] {
-		// Only the server can show that it checks the condition, so it gets the version that had the old value, if possible.
+		// Only the server can show that it checks the condition, so it gets the version that had the old value, if
+		// possible.
 		earlier, wasRead := o.versions.find(o.what.Key, o.values["old"])
 		if !wasRead {
 			return harness.ErrConditionFailed

@@ -112,12 +112,13 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 func (np *nodePlan) invariants(all plans.Checks) []harness.Invariant {
 	p := np.plan
 	p.Checks = all
-	return checks.Invariants(p, loginOf(np.clients.Access()), builtin.Protocols(), func(n *nodes.Node, text string) string {
-		if p.IsCompose() { // whose commands have no placeholders
-			return text
-		}
-		return np.on(n.Member()).Fill(text)
-	})
+	return checks.Invariants(p, loginOf(np.clients.Access()), builtin.Protocols(),
+		func(n *nodes.Node, text string) string {
+			if p.IsCompose() { // whose commands have no placeholders
+				return text
+			}
+			return np.on(n.Member()).Fill(text)
+		})
 }
 
 // scripts returns the shell commands that run on the nodes beside the server.

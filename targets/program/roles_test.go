@@ -179,7 +179,9 @@ func TestARoleInheritsTheTimingOfASlowFailover(t *testing.T) {
 	plan := "roles: {db: {target: postgres/patroni-sync}, " + goApp + "}"
 	test, _ := mustResolveRoles(t, plan)
 	failover := harness.AboutOf(test.Target).Failover
-	outlastsFailover := func(s harness.Strike) bool { return s.Fault.Name() == "partition:db.leader-or-one" && s.For > failover }
+	outlastsFailover := func(s harness.Strike) bool {
+		return s.Fault.Name() == "partition:db.leader-or-one" && s.For > failover
+	}
 	if lanes, err := harness.Plan(test); err != nil || !slices.ContainsFunc(lanes[0], outlastsFailover) {
 		t.Errorf("no default partition of the primary outlasts %s: %v, %v", failover, lanes, err)
 	}

@@ -20,7 +20,8 @@ const settingsTimeout = 5 * time.Second
 func (t *composeTarget) recordSettings(ctx context.Context, members []*nodes.Node, serving nodePlan, env harness.Env) {
 	if family := serving.clients.Protocol().Family; family != nil && env.Event != nil {
 		describe(ctx, family, members, env.Event, func(n *nodes.Node) product.Server {
-			return product.Server{Login: loginOf(serving.clients.Access()), Port: t.choices.Ports[n.Name()], TLS: serving.clients.TLS()}
+			return product.Server{Login: loginOf(serving.clients.Access()), Port: t.choices.Ports[n.Name()],
+				TLS: serving.clients.TLS()}
 		})
 	}
 }
@@ -47,8 +48,8 @@ func (t *composeTarget) DescribeDependencies(ctx context.Context, cluster harnes
 	}
 }
 
-// describe reports each value that some servers share once. A server that does not respond costs only the advice, so that
-// is no error. serverOf returns the login, the port and the TLS of one.
+// describe reports each value that some servers share once. A server that does not respond costs only the advice, so
+// that is no error. serverOf returns the login, the port and the TLS of one.
 func describe(ctx context.Context, family *product.Family, members []*nodes.Node, event func(harness.Event),
 	serverOf func(*nodes.Node) product.Server,
 ) {

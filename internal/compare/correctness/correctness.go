@@ -15,7 +15,8 @@ type Evidence struct {
 	Search *Search // nil if there was none
 	// Known describes the violations that were found elsewhere.
 	Known map[harness.Guarantee]string
-	// IsEasier is true if the runs left out operations with which other settings were tested. They can then only refute.
+	// IsEasier is true if the runs left out operations with which other settings were tested. They can then only
+	// refute.
 	IsEasier bool
 }
 

@@ -1,4 +1,5 @@
-// Package checks runs the checks of a plan in the services of its Compose project, or on the nodes of any other cluster.
+// Package checks runs the checks of a plan in the services of its Compose project, or on the nodes of any other
+// cluster.
 //
 // A query is one statement. If a service has several nodes, the query runs on those that are primaries at that time.
 //

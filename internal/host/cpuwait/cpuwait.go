@@ -1,5 +1,5 @@
-// Package cpuwait measures for how long programs were ready to run, but had no CPU. That tells a program that is starved
-// from one that is stuck, however high the host's load is. It measures nothing without the /proc of Linux.
+// Package cpuwait measures for how long programs were ready to run, but had no CPU. That tells a program that is
+// starved from one that is stuck, however high the host's load is. It measures nothing without the /proc of Linux.
 package cpuwait
 
 import (

@@ -7,8 +7,8 @@ import (
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-// MustConverge reports whether [consistency.Converges] itself is promised or required. Where a stronger guarantee is, its check is enough,
-// unless the final reads have differed.
+// MustConverge reports whether [consistency.Converges] itself is promised or required. Where a stronger guarantee is,
+// its check is enough, unless the final reads have differed.
 func MustConverge(info record.RunInfo, c consistency.Checker) bool {
 	isStated := slices.Contains(slices.Concat(info.Promises, info.Require.Guarantees), consistency.Converges)
 	return OnlyConverges(c) || (isStated || info.Aftermath.ReplicasDiffered) && consistency.Convergence(c) != nil

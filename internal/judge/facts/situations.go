@@ -9,12 +9,12 @@ import (
 	"github.com/capsize-dev/capsize/harness/record"
 )
 
-// Situation is something that a replicated system must have been through, before a pass means that it survives the usual
-// failures. nemesis.Standard plans the faults, and the record says whether they got there.
+// Situation is something that a replicated system must have been through, before a pass means that it survives the
+// usual failures. nemesis.Standard plans the faults, and the record says whether they got there.
 type Situation struct {
 	Name string
-	// Leaderless is the name in a cluster that names no leader, where each member has its turn. It is "" if the situation
-	// is not about the leader.
+	// Leaderless is the name in a cluster that names no leader, where each member has its turn. It is "" if the
+	// situation is not about the leader.
 	Leaderless string
 
 	isFault    func(history.Strike) bool
@@ -76,7 +76,8 @@ func (f *Facts) UnreachedSituations() (names []string) {
 		if situation.Leaderless != "" && len(elections) == 0 {
 			situation = Situation{Name: situation.Leaderless, hitsEach: true}
 		}
-		if !situation.isAmong(strikes, members, elections) && (situation.isRuledOut == nil || !situation.isRuledOut(f.Record)) {
+		if !situation.isAmong(strikes, members, elections) &&
+			(situation.isRuledOut == nil || !situation.isRuledOut(f.Record)) {
 			names = append(names, situation.Name)
 		}
 	}
@@ -86,7 +87,9 @@ func (f *Facts) UnreachedSituations() (names []string) {
 func (situation Situation) isAmong(strikes []history.Strike, members []string, elections []record.Event) bool {
 	if situation.hitsEach {
 		return !slices.ContainsFunc(members, func(member string) bool {
-			return !slices.ContainsFunc(strikes, func(s history.Strike) bool { return slices.Contains(s.Nodes, member) })
+			return !slices.ContainsFunc(strikes, func(s history.Strike) bool {
+				return slices.Contains(s.Nodes, member)
+			})
 		})
 	}
 	return slices.ContainsFunc(strikes, func(s history.Strike) bool {

@@ -19,9 +19,9 @@ var notAsBefore = &Rule{
 	Stage: Detect,
 	After: []*Rule{lastingOutage, stuckReplica, failureUnderLoad},
 	Doc: fmt.Sprintf("After the faults, your own system must be as it was, even where its clients do not notice. Each "+
-		"member must be ready again. A role that had one leader must have exactly one: two nodes must not each name only "+
-		"themselves. An admin command that succeeded twice on one node must succeed again on some node. The evidence is "+
-		"too weak if the difference was seen for less than %s.", prose.HowLong(facts.MinOutage)),
+		"member must be ready again. A role that had one leader must have exactly one: two nodes must not each name "+
+		"only themselves. An admin command that succeeded twice on one node must succeed again on some node. The "+
+		"evidence is too weak if the difference was seen for less than %s.", prose.HowLong(facts.MinOutage)),
 	Remedy:    readLogsAfterHeal,
 	Condition: caughtUp,
 	Apply: func(p *Pass) {
@@ -53,9 +53,9 @@ const Untested = "untested: "
 var unreachedSituations = &Rule{
 	ID:    "unreached-situation",
 	Stage: Remark,
-	Doc: "The default faults put a replicated system through these situations: " + prose.And(situationNames()) + ". If " +
-		"the cluster names no leader, each node has the leader's turn. A valid verdict names each situation that the run " +
-		"did not reach.",
+	Doc: "The default faults put a replicated system through these situations: " + prose.And(situationNames()) + ". " +
+		"If the cluster names no leader, each node has the leader's turn. A valid verdict names each situation that " +
+		"the run did not reach.",
 	Remedy: remedy.Textf("leave the %s open, and use a runtime that has every fault", remedy.Set("time-limit")),
 	Apply: func(p *Pass) {
 		if p.Outcome.Verdict != consistency.Valid || !hasStandardFaults(p.History) {
@@ -77,18 +77,20 @@ func situationNames() (names []string) {
 var replicaTurns = &Rule{
 	ID:    "replica-turns",
 	Stage: Remark,
-	Doc: "If a cluster has one leader, reads may show only that node's data. After the final reads, capsize therefore " +
-		"makes each other replica the leader, by cutting off its rivals, and reads every key again. It does so after the " +
-		"default faults, and after any fault of your own system. A valid verdict names the replicas that had no turn, and " +
-		"a finding from a turn gets a note.",
-	Remedy: remedy.Textf("use %s, where the turns always have enough time", remedy.Set("runtime", record.VirtualRuntime)),
+	Doc: "If a cluster has one leader, reads may show only that node's data. After the final reads, capsize " +
+		"therefore makes each other replica the leader, by cutting off its rivals, and reads every key again. It " +
+		"does so after the default faults, and after any fault of your own system. A valid verdict names the " +
+		"replicas that had no turn, and a finding from a turn gets a note.",
+	Remedy: remedy.Textf("use %s, where the turns always have enough time",
+		remedy.Set("runtime", record.VirtualRuntime)),
 	Apply: func(p *Pass) {
 		after := p.Info.Aftermath
 		if len(after.Unexamined) > 0 && p.Outcome.Verdict == consistency.Valid {
 			p.Note("%sthe data of %s, because %s", Untested, prose.And(after.Unexamined), after.WhyUnexamined)
 		}
 		if found := p.Outcome.Confirmed; len(found) > 0 && after.TurnsFrom > 0 && found[0].At >= after.TurnsFrom {
-			p.Note("from %s on, capsize cut off nodes to make each replica the leader, and to read its copy of the data",
+			p.Note("from %s on, capsize cut off nodes to make each replica the leader, and to "+
+				"read its copy of the data",
 				prose.At(after.TurnsFrom))
 		}
 	},
@@ -97,11 +99,14 @@ var replicaTurns = &Rule{
 var changedAddress = &Rule{
 	ID:    "changed-address",
 	Stage: Remark,
-	Doc: "If a system did not recover from move, the report says that the address changed. It names the nodes that had " +
-		"reached the old address, and never reached the new one.",
-	Remedy: remedy.Textf("resolve the name again for each new connection; nginx needs a resolver and a variable in proxy_pass"),
+	Doc: "If a system did not recover from move, the report says that the address changed. It names the nodes that " +
+		"had reached the old address, and never reached the new one.",
+	Remedy: remedy.Textf("resolve the name again for each new connection; " +
+		"nginx needs a resolver and a variable in proxy_pass"),
 	Apply: func(p *Pass) {
-		at := slices.IndexFunc(p.Outcome.Confirmed, func(f record.Finding) bool { return f.Guarantee == consistency.Recovers })
+		at := slices.IndexFunc(p.Outcome.Confirmed, func(f record.Finding) bool {
+			return f.Guarantee == consistency.Recovers
+		})
 		if at < 0 {
 			return
 		}

@@ -36,7 +36,8 @@ func (r *run) standardRound(leftOut string, isLed bool) {
 	}
 	if last := r.History.Strikes[len(r.History.Strikes)-1]; isLed {
 		r.event(record.Event{Kind: record.NodeLeads, Node: "n1"})
-		r.event(record.Event{Kind: record.NodeLeads, Node: "n2", At: pick(leftOut == "election", last.End+ms, last.End)})
+		r.event(record.Event{Kind: record.NodeLeads, Node: "n2",
+			At: pick(leftOut == "election", last.End+ms, last.End)})
 	}
 	inject("loss:n1", history.Effects{LosesPackets: true}, "n1")
 	for _, node := range r.Info.Nodes {

@@ -125,10 +125,11 @@ var ignoredCondition = &Rule{
 	ID:       "ignored-condition",
 	Stage:    Detect,
 	OfPrefix: true,
-	Doc: "Before the load, capsize sends your server compare-and-sets whose conditions are false. If every node that supports " +
-		"them accepts one, and a read then returns its value, that is a violation whatever the target promises. A server " +
-		"that lacks the operation must refuse it.",
-	Remedy: remedy.Textf("make the server check the condition; if it has no such operation, use %s", remedy.Set("without", "cas")),
+	Doc: "Before the load, capsize sends your server compare-and-sets whose conditions are false. If every node that " +
+		"supports them accepts one, and a read then returns its value, that is a violation whatever the target " +
+		"promises. A server that lacks the operation must refuse it.",
+	Remedy: remedy.Textf("make the server check the condition; if it has no such operation, use %s",
+		remedy.Set("without", "cas")),
 	Findings: []Finding{{
 		Name:    "ignored condition",
 		Means:   "A conditional write took effect although its condition was false.",
@@ -141,9 +142,10 @@ var ignoredCondition = &Rule{
 		}
 		p.Find(record.Finding{
 			Name: "ignored condition", Count: 1, Summary: "the server " + c.Breach, At: -time.Nanosecond,
-			Explanation: "Before the load, " + c.Node + " accepted this request, and a read then returned the new value.",
-			Log:         "request   " + c.Request + "\nresponse  " + c.Response,
-			Impossible:  -1, Ops: []record.OpResult{}, Faults: []int{},
+			Explanation: "Before the load, " + c.Node +
+				" accepted this request, and a read then returned the new value.",
+			Log:        "request   " + c.Request + "\nresponse  " + c.Response,
+			Impossible: -1, Ops: []record.OpResult{}, Faults: []int{},
 		})
 		p.Note("%s", p.Advise("%s", p.rule.Remedy))
 	},

@@ -59,8 +59,8 @@ func latestTime(e record.Event) time.Duration {
 var failureOfDamagedNode = &Rule{
 	ID:    "failure-of-damaged-node",
 	Stage: Screen,
-	Doc: "A node whose files were damaged may exit or fail in any way, because that is one way to detect the damage. That ends " +
-		"when its disk is wiped.",
+	Doc: "A node whose files were damaged may exit or fail in any way, because that is one way to detect the damage. " +
+		"That ends when its disk is wiped.",
 	Remedy: remedy.Textf("read the node's log to see how it detected the damage"),
 	Apply: func(p *Pass) {
 		d := p.Damage()
@@ -97,8 +97,8 @@ var failureOfStarvedNode = &Rule{
 	ID:    "failure-of-starved-node",
 	Stage: Screen,
 	Doc: "A process may exit while a fault takes away its disk or its memory. It may log a failure then, and for " +
-		prose.HowLong(facts.LoggingDelay) + " after the heal. A failure whose time is not known is excused unless it was in the " +
-		"log before the node's first such fault. That excuses neither a data race nor a failed assertion.",
+		prose.HowLong(facts.LoggingDelay) + " after the heal. A failure whose time is not known is excused unless it " +
+		"was in the log before the node's first such fault. That excuses neither a data race nor a failed assertion.",
 	Remedy: remedy.Textf("read the node's log to see how it handled the fault"),
 	Apply: func(p *Pass) {
 		p.Discount(func(e record.Event) bool {

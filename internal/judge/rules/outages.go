@@ -94,8 +94,8 @@ var outageNeedingOperator = &Rule{
 	ID:    "outage-needing-operator",
 	Stage: Excuse,
 	Doc: "The system is not blamed for a failure to recover if its vendor documents that it needs an operator after losing a majority, " +
-		"and the faults have hit a majority of the nodes. The faults need not overlap, but those before a default fault do not " +
-		"count, because that one waited until every node served again.",
+		"and the faults have hit a majority of the nodes. The faults need not overlap, but those before a default " +
+		"fault do not count, because that one waited until every node served again.",
 	Remedy: remedy.Textf("to test recovery, aim all faults at the same minority of the nodes"),
 	Apply: func(p *Pass) {
 		excuseLapses(p, func(Claim) string { return needsOperator(p.Record) })

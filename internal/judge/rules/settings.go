@@ -14,10 +14,10 @@ import (
 var riskySettings = &Rule{
 	ID:    "risky-setting",
 	Stage: Remark,
-	Doc: "Each datastore of a Compose project reports the settings that decide what it can lose, and when it stops. If such a value can cause " +
-		"a finding or a long outage of the run, the report says what to change. A setting about syncing counts only if a power loss or a " +
-		"crash explains the example of the finding. Any other risky value gets a note, " +
-		"unless it is that of an application's dependency, which may be only a cache.",
+	Doc: "Each datastore of a Compose project reports the settings that decide what it can lose, and when it stops. " +
+		"If such a value can cause a finding or a long outage of the run, the report says what to change. A setting " +
+		"about syncing counts only if a power loss or a crash explains the example of the finding. Any other risky " +
+		"value gets a note, unless it is that of an application's dependency, which may be only a cache.",
 	Remedy: remedy.Textf("change the setting, and repeat the run"),
 	Apply: func(p *Pass) {
 		for _, e := range p.EventsOf(record.SettingSeen) {

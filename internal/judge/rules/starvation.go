@@ -16,12 +16,13 @@ var starvedNodes = &Rule{
 	ID:    "starved-nodes",
 	Stage: Excuse,
 	Only:  runs,
-	Doc: "Some findings say only that something took too long: a failure to recover, replicas that still differ, a check " +
-		"that still fails, a lease that does not expire, and writes that repeated final reads still lack. Outside simulation, " +
-		"capsize measures how long the nodes' threads wait for a CPU. If one waited for most of the time, during most of " +
-		"such a finding, the run is inconclusive. This needs Linux.",
-	Remedy:    UnloadHost,
-	Condition: &Condition{Stored: "the nodes had enough CPU time", Weight: Interference, Cause: cause.UnmetRule, Advice: OwnRemedy},
+	Doc: "Some findings say only that something took too long: a failure to recover, replicas that still differ, a " +
+		"check that still fails, a lease that does not expire, and writes that repeated final reads still lack. " +
+		"Outside simulation, capsize measures how long the nodes' threads wait for a CPU. If one waited for most of " +
+		"the time, during most of such a finding, the run is inconclusive. This needs Linux.",
+	Remedy: UnloadHost,
+	Condition: &Condition{Stored: "the nodes had enough CPU time", Weight: Interference, Cause: cause.UnmetRule,
+		Advice: OwnRemedy},
 	Apply: func(p *Pass) {
 		for _, c := range p.Standing() {
 			if !dependsOnTime(c, p.Info) {
@@ -38,7 +39,9 @@ var starvedNodes = &Rule{
 
 func dependsOnTime(c Claim, info record.RunInfo) bool {
 	isAwaitedWrite := c.Guarantee == consistency.Durable && info.FinalRepeats > 0 && len(info.Promises) > 0 &&
-		!slices.ContainsFunc(info.Promises, func(g consistency.Guarantee) bool { return g.Includes(consistency.ReadYourWrites) })
+		!slices.ContainsFunc(info.Promises, func(g consistency.Guarantee) bool {
+			return g.Includes(consistency.ReadYourWrites)
+		})
 	return c.Lapse != nil || c.Rule == failedPlanChecks || c.Name == consistency.Divergence ||
 		c.Guarantee == consistency.Expires || isAwaitedWrite
 }

@@ -61,7 +61,8 @@ func (c *Compared) undecidedText() string {
 	case len(c.measured) == 0:
 		return "No conclusive run: " + strings.TrimSuffix(whyInconclusive(c.runs[0].Results), ".") + "."
 	case len(c.Spared) > 0:
-		return "Is not ranked, because it was tested without " + layout.Clean(prose.And(c.Spared), 200) + ", unlike the others."
+		return "Is not ranked, because it was tested without " + layout.Clean(prose.And(c.Spared), 200) +
+			", unlike the others."
 	case len(c.Open) == 0:
 		return "An inconclusive run may contain a violation."
 	}
@@ -92,7 +93,8 @@ func (c *Comparison) violationCaveats(t *Compared) (all []string) {
 	case worst.Guarantee == "": // no promise is needed to rule it out
 		all = append(all, prose.UpperFirst(layout.Sentence(worst.Summary))+".")
 	case worst.Promised && t.isAssumed() && !facts.IsOperational(worst.Guarantee):
-		all = append(all, "Violated "+layout.Clean(string(worst.Guarantee), 40)+", which was assumed because its plan has no promises.")
+		guarantee := layout.Clean(string(worst.Guarantee), 40)
+		all = append(all, "Violated "+guarantee+", which was assumed because its plan has no promises.")
 	case worst.Promised:
 		all = append(all, "Broke its promise of "+layout.Clean(string(worst.Guarantee), 40)+".")
 	}

@@ -27,7 +27,7 @@ const (
 func TestTheDefaultFaultsCutThePowerAndGiveEachNodeItsTurn(t *testing.T) {
 	t.Parallel()
 	p := replicatedProject(t, "primary.py"+withPeers, "speaks: http")
-	p.typed(simulated+"--env BUG=no-fsync --fail-fast", exitcode.Violation, "unplug:all")
+	p.typed(simulated+"--env BUG=no-fsync --fail-fast", exitcode.Violation)
 	p.typed(simulated, exitcode.Valid)
 	p.typed("grep -c '\"untested: ' results/runs/latest/results.json", 1)
 }
@@ -41,7 +41,8 @@ func TestTheDefaultFaultsIsolateTheLeaderAndEveryReplicaIsRead(t *testing.T) {
 
 	const withoutElection = simulated + "--nemesis slow:one:20ms --time-limit 8s "
 	p.typed(withoutElection, exitcode.Valid)
-	p.typed(withoutElection+"--env BUG=follower-skips --full", exitcode.Violation, "to read its copy of the data")
+	p.typed(withoutElection+"--env BUG=follower-skips", exitcode.Violation, "k0")
+	p.typed("capsize show latest --full", exitcode.Violation, "to read its copy of the data")
 }
 
 func TestARecoveredClusterIsAsBefore(t *testing.T) {
@@ -69,7 +70,8 @@ func TestChecksNeedNoComposeProject(t *testing.T) {
 	const check = "checks:\n  the log is not empty:\n    PLACE: test {name} != n1 -o -s wal.jsonl -a -z \"$BUG\"\n"
 	for _, plan := range []string{
 		"run: python3 {here}/roles.py {name}\nspeaks: http\n" + strings.Replace(check, "PLACE", "all", 1),
-		"roles:\n  n: {run: 'python3 {here}/roles.py {name}', speaks: http}\n" + strings.Replace(check, "PLACE", "n", 1),
+		"roles:\n  n: {run: 'python3 {here}/roles.py {name}', speaks: http}\n" +
+			strings.Replace(check, "PLACE", "n", 1),
 	} {
 		p := replicatedProject(t, "", "")
 		p.write("capsize.yaml", plan)
@@ -104,5 +106,6 @@ mismatch_if: ^412`)
 	p.typed(run+"--env BUG=1", exitcode.Violation, "accepted a compare-and-set", "If-Match")
 	p.typed(run+"--env BUG=1 --no-contract", exitcode.Violation, "compare-and-set")
 	p.typed(run+"--env BUG=1 --without cas", exitcode.Valid)
-	p.typed("capsize contract --allow-command --env BUG=1", exitcode.Violation, "✗ A compare-and-set that expects the previous value")
+	p.typed("capsize contract --allow-command --env BUG=1", exitcode.Violation,
+		"✗ A compare-and-set that expects the previous value")
 }

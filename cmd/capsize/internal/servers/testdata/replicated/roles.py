@@ -11,7 +11,7 @@ data = dict(log.records)
 
 
 async def handle(method, path, query, body, target):
-    if path == ["leader"]:
+    if path == ["leader"] and bug != "check":
         shards = "n1 n2" if bug == "shards" and has_restarted else "n1"
         return 200, me if bug == "rival" and has_restarted else shards
     if path == ["ready"]:
