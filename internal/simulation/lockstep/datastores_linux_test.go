@@ -180,7 +180,7 @@ func BenchmarkRuns(b *testing.B) {
 	b.Run("etcd", func(b *testing.B) { compareRuntimes(b, benchmarkPlan+"etcd@3.6.14") })
 	b.Run("nats", func(b *testing.B) { compareRuntimes(b, benchmarkPlan+"nats-kv@2.14.5") })
 	b.Run("kv", func(b *testing.B) {
-		compareRuntimes(b, benchmarkPlan+"--speaks http -- go run ../../program/examples/kv {others:{name}:8080}")
+		compareRuntimes(b, benchmarkPlan+"--speaks http -- go run ../../../targets/program/examples/kv {others:{name}:8080}")
 	})
 }
 

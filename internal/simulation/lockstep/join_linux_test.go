@@ -13,7 +13,7 @@ func TestAClusterFormsByJoining(t *testing.T) {
 	testtier.System(t)
 	t.Parallel()
 	p := plan{
-		server: "../../../program/testdata/joiner -config conf/id {joiners:-join n1:8080}",
+		server: "../../../../targets/program/testdata/joiner -config conf/id {joiners:-join n1:8080}",
 		flags:  "--nodes 3 --workload register --no-contract --time-limit 8s --file conf/id=node-{number}",
 		schedule: []string{
 			fault("unplug:all", time.Second, time.Second), // the joiners restart before the founder has elected itself
