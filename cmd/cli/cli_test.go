@@ -27,10 +27,7 @@ import (
 	"github.com/capsize-dev/capsize/workloads"
 )
 
-var (
-	update  = flag.Bool("update", false, "write what the commands print into the scripts")
-	release = flag.Bool("release", false, "add what is new to the lists in testdata/released; only for a release")
-)
+var update = flag.Bool("update", false, "write what the commands print into the scripts")
 
 func TestMain(m *testing.M) {
 	local.Main(targets.Services())

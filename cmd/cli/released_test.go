@@ -20,7 +20,7 @@ import (
 // See "A release" in CONTRIBUTING.md.
 var released = filepath.Join("testdata", "released")
 
-func isReleasing() bool { return flag.Lookup("release").Value.String() == "true" }
+var release = flag.Bool("release", false, "add what is new to the lists in testdata/released; only for a release")
 
 // releasedLines returns nothing for a list that does not exist yet.
 func releasedLines(t *testing.T, list string) []string {
@@ -46,7 +46,7 @@ func keeps(t *testing.T, list string, lines []string) (added []string) {
 		}
 	}
 	added = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(known, line) })
-	if len(added) > 0 && isReleasing() {
+	if len(added) > 0 && *release {
 		all := slices.Compact(slices.Sorted(slices.Values(append(known, added...))))
 		if err := os.WriteFile(path, []byte(strings.Join(all, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)

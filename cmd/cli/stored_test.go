@@ -83,7 +83,7 @@ func TestStoredRuns(t *testing.T) {
 	}
 
 	total := len(runs)
-	if !isReleasing() {
+	if !*release {
 		runs = testtier.QuickSample(4, runs) // every release has at least four
 	}
 	lines := make([]string, len(runs))

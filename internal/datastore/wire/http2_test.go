@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"golang.org/x/net/http2"
-	h2 "golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
 	"github.com/capsize-dev/capsize/internal/datastore/wire/wiretest"
@@ -14,13 +13,13 @@ import (
 // frames encodes one direction of a connection.
 type frames struct {
 	out, block bytes.Buffer
-	framer     *h2.Framer
+	framer     *http2.Framer
 	encoder    *hpack.Encoder
 }
 
 func newFrames() *frames {
 	f := new(frames)
-	f.framer = h2.NewFramer(&f.out, nil)
+	f.framer = http2.NewFramer(&f.out, nil)
 	f.encoder = hpack.NewEncoder(&f.block)
 	return f
 }
@@ -38,7 +37,7 @@ func (f *frames) headers(stream uint32, pairs ...string) string {
 	for i := 0; i < len(pairs); i += 2 {
 		_ = f.encoder.WriteField(hpack.HeaderField{Name: pairs[i], Value: pairs[i+1]})
 	}
-	first := h2.HeadersFrameParam{StreamID: stream, BlockFragment: f.block.Next(1), PadLength: 3, Priority: h2.PriorityParam{Weight: 1}}
+	first := http2.HeadersFrameParam{StreamID: stream, BlockFragment: f.block.Next(1), PadLength: 3, Priority: http2.PriorityParam{Weight: 1}}
 	return f.written(f.framer.WriteHeaders(first)) + f.written(f.framer.WriteContinuation(stream, true, f.block.Next(f.block.Len())))
 }
 

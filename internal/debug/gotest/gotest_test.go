@@ -98,7 +98,7 @@ func TestTheExportedTestOfEveryTargetCompiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if said, err := exec.Command("go", "vet", "./"+filepath.ToSlash(dir)).CombinedOutput(); err != nil {
+	if said, err := exec.Command("go", "vet", dir).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, said)
 	}
 }
@@ -131,7 +131,7 @@ func TestTheExportedTestFindsTheBugAgain(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "stale_read_test.go"), code, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		cmd := exec.Command("go", "test", "-vet=off", "-count=1", "./"+filepath.ToSlash(dir))
+		cmd := exec.Command("go", "test", "-vet=off", "-count=1", dir)
 		cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 		said, err := cmd.CombinedOutput()
 		if (err == nil) != (plan.Target == "raft") || !strings.Contains(string(said), want) {
