@@ -113,7 +113,12 @@ func TestTheBugsOfMaelstromNodesAreFound(t *testing.T) {
 		if slices.Contains(eventualWorkloads, workload) {
 			run = runDiverging
 		}
-		res, err := run(t, examplePlan(workload, "partition:n1|n2,n3", "-bug"))
+		p := examplePlan(workload, "partition:n1|n2,n3", "-bug")
+		if workload == "txn-list-append" {
+			// An old state shows only if the key that is read has changed since, and a busy host commits few changes.
+			p.Keys = 1
+		}
+		res, err := run(t, p)
 		found := slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return strings.Contains(f.Name, want) && len(f.Ops) > 0 })
 		if err != nil || res.Verdict != harness.Invalid || !found {
 			t.Errorf("%s, expected a violation (%s) with a counterexample: %s; %v", res.Verdict, want, res.Reason, err)
