@@ -237,9 +237,9 @@ func (m *loadMonitor) awaitService(ctx context.Context, norm recovery.Norm, from
 	return isServing
 }
 
-// beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where only it can notice that
-// the connection is dead. The short crashes interrupt work in progress,
-// which a burst of requests provides.
+// beforeFault delays the requests just before a long crash. A worker is then blocked in a read from its queue, where
+// only it can notice that the connection is dead. The short kills interrupt work in progress, which a burst of requests
+// provides.
 //
 // The wait that it returns outlasts common timeouts. After that, only a failover that is still in progress keeps the fault active. An
 // outage without a failover lasts as planned, but at a low rate: it tests clients' timers, and the full load would only build a backlog.
@@ -249,7 +249,8 @@ func (m *loadMonitor) beforeFault(ctx context.Context, s Strike) awaitReaction {
 		Wait(ctx, pacing.MinRest)               // for the last second of a backlog
 		m.load.gate.holdFor(lull + time.Second) // the injection takes time too, and may fail
 		Wait(ctx, lull)
-	case s.Optional && effects.Restarts && !effects.LosesUnsynced: // a short kill or a stop of one of its own services
+	case s.Optional && effects.Restarts && !effects.LosesUnsynced && !effects.Stops:
+		// This is a short kill. Before a graceful stop, the pause would let a service flush what a deploy can lose.
 		m.load.gate.holdFor(burstBuildup)
 		Wait(ctx, burstBuildup+backoffMax)
 	}

@@ -24,7 +24,7 @@ type guideStep struct {
 
 var guideSteps = []guideStep{
 	{pattern: "trusted compose.yaml"},
-	{pattern: `members api, db, worker .* home=GET / .* ✓ VALID shop: no violations .* db .* ■ hung .* worker \(untested\) kill, stop, pause ✓ served`},
+	{pattern: `members api, db, worker .* home=GET / .* ✓ VALID shop: no violations .* db .* ■ hung .* worker \(untested\) stop, kill, pause ✓ served`},
 	{pattern: "trusted plan.yaml"},
 	{
 		exit: exitcode.Violation, inContainers: true,

@@ -43,7 +43,10 @@ func TestServersThatLackOperations(t *testing.T) {
 		p.typed("capsize run old.yaml --allow-command", 1, "VIOLATION")
 	})
 	run("the condition is ignored", func(p project) {
-		p.typed(contractRun+"--runs 2 --speaks http"+partial+"no-query", 0, "2 runs", noCAS)
+		server := "--speaks http" + partial + "no-query"
+		p.typed(contractRun+"--runs 2 "+server, 1, "2 of 2 runs")
+		p.typed("capsize show latest", 0, "accepted a compare-and-set")
+		p.typed(contractRun+"--without cas "+server, 0)
 	})
 	run("errors have status 200", func(p project) {
 		p.typed(contractRun+"--speaks http"+partial+"always-200", 2, "got 200 OK: Error: no such row", "--empty-if", "--no-contract")
