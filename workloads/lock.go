@@ -59,6 +59,7 @@ func lockWorkload(name, doc string, fenced bool, checker harness.Checker) harnes
 func newLock(load harness.Load) (calls, final harness.Generator) {
 	inUse := max(load.Workers, 5) // with fewer keys than workers, most locks would be held most of the time
 	l := &lockCalls{ring: newKeyring(load, inUse, 100), asked: make(map[int][]string)}
+	l.phase = asks * max(load.Workers, 1)
 	return gen.Func(l.next), finalReads(l.ring, load, 1, func(number int) harness.Call {
 		return harness.Call{F: acquire, Key: keyName(number)}
 	})
@@ -68,16 +69,27 @@ func newLock(load harness.Load) (calls, final harness.Generator) {
 type lockCalls struct {
 	ring  *keyring
 	asked map[int][]string // by worker: the keys of the locks that it called acquire on and not yet release
+	phase int              // how many calls the workers make before they turn from acquiring to releasing, or back
+	made  int
 }
 
 // asks is how many locks a worker asks for before it releases the first. Meanwhile others ask for them, too: if the
 // cluster forgot who holds a lock, one of them gets it.
 const asks = 7
 
-// next acquires some locks and releases the first, acquires another and releases the second, and so on. Without the
-// result of an acquire it can't know whether the process holds the lock: a release of a lock that is not held fails.
+// next acquires and releases locks in waves, so that some faults find many locks held, and others find the latest ones
+// released. Without the result of an acquire it can't know whether the process holds the lock: a release of a lock that
+// is not held fails.
 func (l *lockCalls) next(ask harness.Ask) (harness.Call, bool) {
+	isReleasing := l.made/l.phase%2 == 1
+	l.made++
+
 	asked := l.asked[ask.Worker]
+	if isReleasing && len(asked) > 0 {
+		// The newest goes first. A server that derives its state from the locks that are held then loses the most.
+		l.asked[ask.Worker] = asked[:len(asked)-1]
+		return harness.Call{F: release, Key: asked[len(asked)-1]}, true
+	}
 	if len(asked) < asks {
 		if key := l.ring.pick(ask.Rand).name(); !slices.Contains(asked, key) {
 			l.asked[ask.Worker] = append(asked, key)
