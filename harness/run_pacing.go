@@ -52,6 +52,7 @@ type clusterPacer struct {
 	events          *occurrences
 	accesses        history.Accesses
 	rest            time.Duration
+	observation     time.Duration
 	recoveryTimeout time.Duration
 
 	mu        sync.Mutex
@@ -68,6 +69,7 @@ func (r *run) newClusterPacer() *clusterPacer {
 		cluster: r.cluster, waiting: &r.waiting, events: &r.happened, accesses: r.info.Accesses,
 		recoveryTimeout: max(minRestTimeout, r.recoveryTimeout()+2*failover),
 		rest:            pacing.ClusterRest(failover),
+		observation:     pacing.ClusterObservation(failover),
 		nodes:           map[string]latestResponses{},
 	}
 }
@@ -210,7 +212,7 @@ func (p *clusterPacer) awaitReaction(ctx context.Context, injection Injection, l
 			return o.what == "leads" && !isAffected(o.who) && !slices.Contains(leaders, o.who)
 		}
 		if pollUntil(ctx, func() bool { return p.events.has(old, isSuccession) }) {
-			p.awaitService(ctx, pacing.Observation, affected)
+			p.awaitService(ctx, p.observation, affected)
 		}
 		return
 	}
@@ -218,6 +220,6 @@ func (p *clusterPacer) awaitReaction(ctx context.Context, injection Injection, l
 	injected := time.Now()
 	pollUntil(ctx, func() bool {
 		calmSince := later(injected, p.latestUnrest(affected))
-		return p.hasServedSince(calmSince.Add(pacing.Observation), affected)
+		return p.hasServedSince(calmSince.Add(p.observation), affected)
 	})
 }

@@ -20,6 +20,8 @@ type Standard struct {
 	round    []step
 	failover time.Duration
 	rest     time.Duration // between two faults
+	observed time.Duration // how long a fault lasts after the cluster has reacted
+	downtime time.Duration // of a node that is restarted in order to test the restart, and not its absence
 	startup  time.Duration
 	size     int
 	filter   faultFilter
@@ -40,6 +42,9 @@ type step struct {
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
 const briefOutage = time.Second
+
+// quickRestart is about as long as a supervisor takes to restart a process.
+const quickRestart = 250 * time.Millisecond
 
 // sideFaultLimit applies to a follower or a supporting service, which the cluster should be able to do without.
 const sideFaultLimit = 2 * pacing.Observation
@@ -64,6 +69,11 @@ func NewStandard(test harness.Test) Standard {
 	about := harness.AboutOf(test.Target)
 	s := Standard{failover: max(about.Failover, DefaultFailover), startup: about.Startup, size: cmp.Or(test.Nodes, harness.DefaultNodes)}
 	s.rest = pacing.ClusterRest(s.failover)
+	s.observed = pacing.ClusterObservation(s.failover)
+	s.downtime = briefOutage
+	if s.failover <= pacing.QuickFailover && about.Application == nil {
+		s.downtime = quickRestart
+	}
 	s.filter = newFaultFilter(about, test.Runtime)
 	if len(about.Roles) > 0 {
 		s.size = len(about.Roles.Nodes())
@@ -74,6 +84,7 @@ func NewStandard(test harness.Test) Standard {
 	switch {
 	case about.Application != nil:
 		s.rest = pacing.Rest(s.failover)
+		s.observed = pacing.Observation
 		s.addForApplication(about, test.Runtime, untilFailover)
 	case s.size == 1:
 		s.add(briefOutage, s.powerLoss(AllNodes))
@@ -143,10 +154,10 @@ const restartBudget = 9 * time.Second
 // addChances adds cheap faults for bugs that depend on the requests in flight.
 func (s *Standard) addChances(leader Targets, runtime string) {
 	if runtime != harness.LocalRuntime { // which cannot lose packets
-		s.addExtra(sideFaultLimit, Loss(leader, LossShare))
+		s.addExtra(pacing.Observation, Loss(leader, LossShare))
 	}
 	for range restartBudget / (briefOutage + max(s.startup, time.Second) + s.rest) {
-		s.addExtra(briefOutage, Kill(leader))
+		s.addExtra(s.downtime, Kill(leader))
 	}
 }
 
@@ -163,8 +174,7 @@ func (s *Standard) addTurns(served group, untilFailover time.Duration) {
 				turns++
 			}
 		}
-		turn := step{fault: fault, limit: untilFailover, expected: pacing.Observation, isExtra: true,
-			isLeaderless: true}
+		turn := step{fault: fault, limit: untilFailover, expected: s.observed, isExtra: true, isLeaderless: true}
 		s.round = append(s.round, slices.Repeat([]step{turn}, max(served.size-turns, 0))...)
 	}
 }
@@ -176,7 +186,7 @@ func (s *Standard) addInTurn(role group, untilFailover time.Duration) {
 	for _, fault := range []harness.Fault{Partition(Shape(next)), Pause(next), Kill(next)} {
 		s.add(untilFailover, fault)
 		for range role.size - 1 {
-			s.round = append(s.round, step{fault: fault, limit: untilFailover, expected: pacing.Observation})
+			s.round = append(s.round, step{fault: fault, limit: untilFailover, expected: s.observed})
 		}
 	}
 }
@@ -188,7 +198,7 @@ func (s *Standard) addRollingRestart(g group) {
 		return
 	}
 	for range g.size {
-		s.addExtra(briefOutage, Roll(g.targets(One)))
+		s.addExtra(s.downtime, Roll(g.targets(One)))
 	}
 }
 
@@ -199,7 +209,7 @@ func (s *Standard) addNewAddress(g group, about harness.About) {
 		s.addExtra(briefOutage, Move(g.member()))
 		return
 	}
-	s.addExtra(briefOutage, Move(g.targets(AllNodes)))
+	s.addExtra(s.downtime, Move(g.targets(AllNodes)))
 }
 
 // powerLoss returns [Unplug], or else [Kill] if the runtime lacks that.
@@ -225,7 +235,7 @@ func (s Standard) afterOthers(fault harness.Fault) harness.Fault {
 
 func (s *Standard) add(limit time.Duration, faults ...harness.Fault) {
 	for _, fault := range faults {
-		s.round = append(s.round, step{fault: fault, limit: limit, expected: min(limit, s.failover+pacing.Observation)})
+		s.round = append(s.round, step{fault: fault, limit: limit, expected: min(limit, s.failover+s.observed)})
 	}
 }
 
@@ -353,14 +363,15 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 			if step.jitter > 0 && rng != nil {
 				step.limit += time.Duration(rng.Int64N(int64(step.jitter)))
 			}
-			limit := max(time.Duration(scale*float64(step.limit)).Round(time.Millisecond), briefOutage)
+			limit := time.Duration(scale * float64(step.limit)).Round(time.Millisecond)
+			limit = max(limit, min(step.limit, briefOutage))
 			isOptional := needsSpecialDisk || step.isExtra
 			strikes = append(strikes, harness.Strike{
 				At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional,
 				Leaderless: step.isLeaderless,
 			})
 			if !step.isLeaderless { // the next fault must not wait for one that is omitted
-				earliest += min(limit, pacing.Observation) + s.rest
+				earliest += min(limit, s.observed) + s.rest
 			}
 		}
 		if isOneRound {

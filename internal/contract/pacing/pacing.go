@@ -24,9 +24,18 @@ const QuickFailover = 2 * time.Second
 // must reconnect.
 func ClusterRest(failover time.Duration) time.Duration {
 	if failover <= QuickFailover {
-		return time.Second
+		return 750 * time.Millisecond
 	}
 	return Rest(failover)
+}
+
+// ClusterObservation is the [Observation] of a datastore. One that fails over quickly has shown its reaction sooner. It
+// is still longer than the default timeout of an operation.
+func ClusterObservation(failover time.Duration) time.Duration {
+	if failover <= QuickFailover {
+		return 1250 * time.Millisecond
+	}
+	return Observation
 }
 
 // ApplicationRate fills a connection pool within seconds if requests hang, and most applications sustain it on a laptop.
