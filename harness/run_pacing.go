@@ -54,6 +54,7 @@ type clusterPacer struct {
 	rest            time.Duration
 	observation     time.Duration
 	recoveryTimeout time.Duration
+	injected        sync.Map // has the names of the faults so far
 
 	mu        sync.Mutex
 	nodes     map[string]latestResponses // only those that have responded
@@ -179,10 +180,18 @@ func (l *lanes) awaitRestOrRecord(load context.Context, kind EventKind) bool {
 	return err == nil
 }
 
-func (p *clusterPacer) beforeFault(ctx context.Context, _ Strike) awaitReaction {
+func (p *clusterPacer) beforeFault(ctx context.Context, s Strike) awaitReaction {
 	leaders := p.leaders(ctx)
 	old := p.events.count()
-	return func(ctx context.Context, injection Injection) { p.awaitReaction(ctx, injection, leaders, old) }
+	_, isRepeat := p.injected.LoadOrStore(s.Fault.Name(), true)
+	return func(ctx context.Context, injection Injection) {
+		earliestHeal := time.Now().Add(pacing.Observation)
+		p.awaitReaction(ctx, injection, leaders, old)
+		// The clients may notice nothing, although the nodes' own timeouts have yet to fire. Once is enough to see those.
+		if !isRepeat {
+			Wait(ctx, time.Until(earliestHeal))
+		}
+	}
 }
 
 // leaders returns nil if the cluster reports none.

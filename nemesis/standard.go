@@ -202,12 +202,16 @@ func (s *Standard) addRollingRestart(g group) {
 	}
 }
 
-// addNewAddress moves all nodes of a group together, because a node that moves alone can still call its peers. It moves only one if an
-// operator would have to restart the group.
+// addNewAddress moves several nodes of a group together, because a node that moves alone can still call its peers. It
+// moves only one if an operator would have to restart the group.
 func (s *Standard) addNewAddress(g group, about harness.About) {
 	if g.size == 1 || about.ManualRecovery != "" {
 		s.addExtra(briefOutage, Move(g.member()))
 		return
+	}
+	if g.size > 2 && about.Application == nil {
+		// The node that has been hit most, which is the leader if that stays, keeps running with what it has resolved.
+		s.addExtra(s.downtime, Move(g.targets(Majority)))
 	}
 	s.addExtra(s.downtime, Move(g.targets(AllNodes)))
 }

@@ -27,7 +27,7 @@ func TestTheStandardFaultsReachEveryMemberThatMatters(t *testing.T) {
 	roles := harness.Roles{{Name: "db", Nodes: pair, ServesClients: true, HasLeader: true}, {Name: "dcs", Nodes: []string{"dcs1", "dcs2"}}}
 	application := harness.Roles{{Name: "app", Nodes: []string{"app"}, ServesClients: true}, {Name: "db", Nodes: pair}}
 	const chances = " loss:L kill:L kill:L partition:L partition:L pause:L pause:L"
-	const maintenance = chances + " roll:one roll:one roll:one move:all"
+	const maintenance = chances + " roll:one roll:one roll:one move:majority move:all"
 	for want, standard := range map[string]nemesis.Standard{
 		"unplug:all pause:one kill:one":                                              standardFor(harness.About{}, 1),
 		"unplug:all partition:L unplug:L kill:L pause:L partition:one" + maintenance: standardFor(harness.About{}, 3),

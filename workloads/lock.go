@@ -85,12 +85,14 @@ func (l *lockCalls) next(ask harness.Ask) (harness.Call, bool) {
 	l.made++
 
 	asked := l.asked[ask.Worker]
-	if isReleasing && len(asked) > 0 {
+	switch {
+	case isReleasing && len(asked) == 0: // this must fail, and leaves the locks free
+		return harness.Call{F: release, Key: l.ring.pick(ask.Rand).name()}, true
+	case isReleasing:
 		// The newest goes first. A server that derives its state from the locks that are held then loses the most.
 		l.asked[ask.Worker] = asked[:len(asked)-1]
 		return harness.Call{F: release, Key: asked[len(asked)-1]}, true
-	}
-	if len(asked) < asks {
+	case len(asked) < asks:
 		if key := l.ring.pick(ask.Rand).name(); !slices.Contains(asked, key) {
 			l.asked[ask.Worker] = append(asked, key)
 			return harness.Call{F: acquire, Key: key}, true
