@@ -43,7 +43,7 @@ func (c *ledFakeCluster) AwaitReady(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// pacedTest hits n2 at about 2 s, and then n3.
+// pacedTest hits n2 within the first second, and then n3.
 func pacedTest(t *testing.T, react func(attempt) reaction) Test {
 	test := recoveryTest(t, react)
 	test.TimeLimit = 10 * time.Minute
@@ -56,7 +56,7 @@ func pacedTest(t *testing.T, react func(attempt) reaction) Test {
 
 func outageUntil(end time.Duration, nodes ...string) func(attempt) reaction {
 	return func(a attempt) reaction {
-		return refuses.when(a.at > 3*sec && a.at < end && slices.Contains(nodes, a.node))
+		return refuses.when(a.at > sec && a.at < end && slices.Contains(nodes, a.node))
 	}
 }
 
@@ -67,11 +67,11 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 		heal, next time.Duration
 	}{
 		"no outage":             {fakeTarget{}, outageUntil(0), 4 * sec, 5 * sec},
-		"a failover":            {fakeTarget{}, outageUntil(12*sec, "n1", "n3"), 15 * sec, 16 * sec},
+		"a failover":            {fakeTarget{}, outageUntil(12*sec, "n1", "n3"), 13 * sec, 14 * sec},
 		"no failover":           {fakeTarget{}, outageUntil(25*sec, "n1", "n3"), 21 * sec, 26 * sec},
 		"a slow return":         {fakeTarget{}, outageUntil(25*sec, "n2"), 4 * sec, 26 * sec},
-		"an unnoticed election": {ledTarget{succession: 10 * sec}, outageUntil(0), 13 * sec, 14 * sec},
-		"serving, but unready":  {ledTarget{succession: 10 * sec, startup: 9 * sec}, outageUntil(0), 13 * sec, 23 * sec},
+		"an unnoticed election": {ledTarget{succession: 10 * sec}, outageUntil(0), 11 * sec, 12 * sec},
+		"serving, but unready":  {ledTarget{succession: 10 * sec, startup: 9 * sec}, outageUntil(0), 11 * sec, 21 * sec},
 	} {
 		test := pacedTest(t, c.react)
 		test.Target = c.target

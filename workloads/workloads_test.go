@@ -178,7 +178,7 @@ func TestShares(t *testing.T) {
 		"bank":     {"read": 0.5, "transfer": 0.5},
 		"counter":  {"read": 0.5, "add": 0.5},
 		"queue":    {"enqueue": 0.39, "dequeue": 0.61},
-		"lock":     {"acquire": 0.5, "release": 0.5},
+		"lock":     {"acquire": 0.39, "release": 0.61},
 
 		"member-set":    {"add": 0.25, "remove": 0.25, "contains": 0.5},
 		"register-once": {"read": 0.5, "write": 0.17, "cas": 0.33},
@@ -670,21 +670,29 @@ func TestQueuesAreEmptiedInTheEnd(t *testing.T) {
 	}
 }
 
-// A process asks for a few locks, releases them in the same order, and asks for no lock twice.
+// A process asks for a few locks and for none twice. Time and again, no process holds any.
 func TestLocksAreReleasedSoon(t *testing.T) {
 	for _, keys := range []int{0, 1, 2} {
 		g, _ := workloads.Lock().New(load(keys))
 		held := make(map[int][]string)
+		total, allFree := 0, 0
 		for i, call := range take(t, g, 1, 3000) {
 			worker := i % 10
 			switch now := held[worker]; {
 			case call.F == "acquire" && len(now) < 7 && !slices.Contains(now, call.Key):
 				held[worker] = append(now, call.Key)
-			case call.F == "release" && len(now) > 0 && now[0] == call.Key:
-				held[worker] = now[1:]
-			default:
+				total++
+			case call.F == "release" && slices.Contains(now, call.Key):
+				held[worker] = slices.DeleteFunc(now, func(key string) bool { return key == call.Key })
+				if total--; total == 0 {
+					allFree++
+				}
+			case call.F != "release" || len(now) > 0:
 				t.Fatalf("worker %d calls %s of %s after it acquired %q", worker, call.F, call.Key, now)
 			}
+		}
+		if allFree < 20 {
+			t.Errorf("with %d keys, all locks were free only %d times", keys, allFree)
 		}
 	}
 }

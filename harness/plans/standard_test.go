@@ -24,7 +24,7 @@ func TestTheStandardFaultsAreTheDefaultIfTheyFit(t *testing.T) {
 		"":                                  {standard, standard, true},
 		"time_limit: 10m":                   {standard, standard, true},
 		"time_limit: 10s":                   {own, own, false},
-		"time_limit: 30s":                   {own, standard, false},
+		"time_limit: 30s":                   {standard, standard, true},
 		"interval: 2s":                      {own, own, false},
 		"nemesis: " + own:                   {own, standard, false},
 		"nemesis: standard\ntime_limit: 9s": {standard, own, true},
