@@ -41,6 +41,8 @@ var inputs = []struct {
 	{"counter-final.edn", "--require converges", ExitViolation, "VIOLATION"},
 	{"counter-words.edn", "", ExitViolation, "read (→ )?10"},
 	{"fence-in-map.edn", "", ExitViolation, "VIOLATION"},
+	{"flat-cas.edn", "", ExitViolation, "stale"},
+	{"starts-at-zero.edn", "", ExitViolation, `--initial\s+0`},
 	{"field-key.jsonl", "", ExitValid, "VALID"},
 	{"field-names.edn", "", ExitViolation, "99"},
 	{"field-names.jsonl", "", ExitUsage, `"?val\b`},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // takeKeys takes the keys from values that are [key value], as jepsen.independent writes them: if the user said that
@@ -11,6 +12,9 @@ import (
 // returned a value is left out only if the user said so.
 func (h *guesser) takeKeys(told bool) error {
 	k := keysIn(h.Pairs, told)
+	if (told || k.asked) && h.nestSwaps() {
+		k = keysIn(h.Pairs, told)
+	}
 	switch odd := k.odd; {
 	case k.known:
 		return nil
@@ -45,6 +49,33 @@ func (h *guesser) takeKeys(told bool) error {
 		h.noteSome(len(h.Keyless), "operation", "ignored because of a missing key, starting with "+example)
 	}
 	return nil
+}
+
+// nestSwaps turns each compare-and-set of the form [key old new] into [key [old new]]. It reports whether there was one.
+func (h *guesser) nestSwaps() bool {
+	nested := func(value any) (any, bool) {
+		switch flat := value.(type) {
+		case []int64:
+			if len(flat) == 3 {
+				return []any{flat[0], flat[1:]}, true
+			}
+		case []any:
+			if len(flat) == 3 {
+				return []any{flat[0], flat[1:]}, true
+			}
+		}
+		return value, false
+	}
+	isFlat := func(p Pair) bool {
+		_, isFlat := nested(p.Input)
+		return isFlat && roleOf(p.F) == swaps
+	}
+	return slices.ContainsFunc(h.Pairs, isFlat) && h.convert(func(p *Pair) {
+		if isFlat(*p) {
+			p.Input, _ = nested(p.Input)
+			p.Output, _ = nested(p.Output)
+		}
+	})
 }
 
 // keying is what the values of a history tell about keys.

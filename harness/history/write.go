@@ -2,6 +2,7 @@ package history
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -18,7 +19,13 @@ func Write(w io.Writer, h History, format string) error {
 	switch format {
 	case FormatJSONL:
 	case FormatEDN:
-		line = appendEDN
+		isBank := slices.ContainsFunc(h.Pairs, func(p Pair) bool { return p.F == "transfer" })
+		line = func(dst []byte, op Op) []byte {
+			if isBank {
+				op.Value = asBankMap(op)
+			}
+			return appendEDN(dst, op)
+		}
 	default:
 		return fmt.Errorf("unknown format %q (expected %s)", format, strings.Join(WriteFormats(), ", "))
 	}
@@ -42,6 +49,30 @@ func Write(w io.Writer, h History, format string) error {
 
 // WriteFormats names what [Write] takes.
 func WriteFormats() []string { return []string{FormatJSONL, FormatEDN} }
+
+// rawForm is a value that is already EDN.
+type rawForm []byte
+
+// asBankMap returns the value of an operation as the checker of jepsen.tests.bank needs it: a transfer has named parts,
+// and a read maps accounts to balances. Any other value stays as it is.
+func asBankMap(op Op) any {
+	if parts, _ := op.Value.([]int64); op.F == "transfer" && len(parts) == 3 {
+		return rawForm(fmt.Appendf(nil, "{:from %d, :to %d, :amount %d}", parts[0], parts[1], parts[2]))
+	}
+	accounts, _ := op.Value.([]any)
+	var entries [][]byte
+	for _, entry := range accounts {
+		account, balance, isEntry := Two(entry)
+		if !isEntry {
+			return op.Value
+		}
+		entries = append(entries, appendForm(append(appendForm(nil, account), ' '), balance))
+	}
+	if entries == nil {
+		return op.Value
+	}
+	return rawForm(fmt.Appendf(nil, "{%s}", bytes.Join(entries, []byte(", "))))
+}
 
 // appendEDN appends an operation as Jepsen writes it.
 func appendEDN(dst []byte, op Op) []byte {
@@ -106,6 +137,9 @@ func appendEDN(dst []byte, op Op) []byte {
 // appendForm appends a value. It is as in JSON, of which EDN reads commas as space, but for nil and the names of the
 // micro-operations of a transaction.
 func appendForm(dst []byte, v any) []byte {
+	if raw, isRaw := v.(rawForm); isRaw {
+		return append(dst, raw...)
+	}
 	list, isList := v.([]any)
 	switch {
 	case v == nil:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -146,5 +147,23 @@ func TestReadBank(t *testing.T) {
 		h, _ := read(t, text, ReadOptions{})
 		same(t, any([]int64{0, 10, 5}), h.Pairs[0].Input)
 		same(t, any([]any{[]int64{0, 10}, []any{int64(2), nil}, []int64{10, 20}}), h.Pairs[1].Output)
+	}
+}
+
+func TestABankIsWrittenWithMaps(t *testing.T) {
+	const bank = `{:type :invoke, :process 0, :f :transfer, :value {:from 3, :to 7, :amount 5}}
+{:type :ok, :process 0, :f :transfer, :value {:from 3, :to 7, :amount 5}}
+{:type :invoke, :process 0, :f :read, :value nil}
+{:type :ok, :process 0, :f :read, :value {3 10, 7 20}}
+`
+	var written strings.Builder
+	h, _, err := Read(strings.NewReader(bank), "bank.edn", ReadOptions{})
+	if err == nil {
+		err = Write(&written, h, FormatEDN)
+	}
+	for line := range strings.Lines(bank) {
+		if _, value, _ := strings.Cut(line, ":value"); err != nil || !strings.Contains(written.String(), value) {
+			t.Errorf("%s is not in (%v):\n%s", value, err, &written)
+		}
 	}
 }
