@@ -25,6 +25,10 @@ func (r *run) observeAssertions(e Event) (isNews bool) {
 		return r.held.isFirst(fmt.Sprint(r.loading.Load() != nil, e.Text))
 	case record.QuietRequested:
 		r.quiet.request(e.For)
+	case record.FaultsPaused:
+		r.quiet.pause(e.Node)
+	case record.FaultsResumed:
+		r.quiet.resume(e.Node)
 	}
 	return true
 }

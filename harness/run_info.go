@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
@@ -16,7 +18,7 @@ func newInfo(test Test, id string) RunInfo {
 	info := RunInfo{
 		Schema: record.RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
 		Target: test.Target.Name(), Workload: test.Workload.Name, Nemesis: test.Plan, Concurrency: test.Concurrency,
-		Runtime: test.Runtime, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
+		Runtime: test.Runtime, Image: test.Image, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
 		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: record.OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
 		Accesses:         consistency.AccessesOf(test.Workload.Checker),
@@ -41,6 +43,18 @@ func newInfo(test Test, id string) RunInfo {
 	}
 	addRequests(&info)
 	return info
+}
+
+// redactInputs removes the secrets that the user has written into the command line or the plan.
+func redactInputs(info *RunInfo) {
+	written := secret.New()
+	info.Command = written.Redact(info.Command)
+	for _, texts := range []*[]string{&info.Argv, &info.Env} {
+		*texts = slices.Clone(*texts)
+		for i, text := range *texts {
+			(*texts)[i] = written.Redact(text)
+		}
+	}
 }
 
 // versions returns the versions of this program and of the modules in it, so that a result can be traced to its code.

@@ -260,6 +260,13 @@ func (l *lanes) untilNextFault(ctx context.Context) (quiet context.Context, isQu
 	return quiet, true
 }
 
+// isHealed reports whether no fault is active, being injected or being healed.
+func (l *lanes) isHealed() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.active == 0
+}
+
 // countActive changes the number of active strikes.
 func (l *lanes) countActive(change int) {
 	l.mu.Lock()
@@ -272,6 +279,8 @@ func (l *lanes) countActive(change int) {
 
 // strike injects one fault, waits, and heals it.
 func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+	l.countActive(1) // first, so that a test which pauses the faults now waits for this one
+	defer l.countActive(-1)
 	if l.quiet.isNow() {
 		l.update(id, func(entry *history.Strike) {
 			entry.State = history.Skipped
@@ -279,8 +288,6 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		})
 		return
 	}
-	l.countActive(1)
-	defer l.countActive(-1)
 
 	var awaitReaction awaitReaction
 	if s.Paced {

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 )
@@ -12,6 +13,41 @@ type quietPeriods struct {
 	until  time.Time
 	length time.Duration // of the request that lasts until then
 	ends   []context.CancelFunc
+
+	pausedBy []string    // the nodes that have not yet resumed the faults
+	waiting  chan string // the nodes that wait for the confirmation of a pause
+}
+
+func newQuietPeriods() *quietPeriods {
+	const maxWaiting = 1000 // far more than a project has containers
+	return &quietPeriods{waiting: make(chan string, maxWaiting)}
+}
+
+// pause ends the active faults, and prevents others until the node resumes them.
+func (q *quietPeriods) pause(node string) {
+	if q == nil {
+		return
+	}
+	q.mu.Lock()
+	q.pausedBy = append(q.pausedBy, node)
+	q.mu.Unlock()
+	q.request(0)
+
+	select {
+	case q.waiting <- node:
+	default: // its program gives up by itself
+	}
+}
+
+func (q *quietPeriods) resume(node string) {
+	if q == nil {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if i := slices.Index(q.pausedBy, node); i >= 0 {
+		q.pausedBy = slices.Delete(q.pausedBy, i, i+1)
+	}
 }
 
 // request ends the active faults. Requests that overlap merge.
@@ -37,8 +73,10 @@ func (q *quietPeriods) isNow() bool {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return time.Now().Before(q.until)
+	return q.holds()
 }
+
+func (q *quietPeriods) holds() bool { return len(q.pausedBy) > 0 || time.Now().Before(q.until) }
 
 // duringFault returns a context that also ends with a request. If it has, healed makes the period start again, so that the time which
 // the heal has taken does not shorten it.
@@ -50,7 +88,7 @@ func (q *quietPeriods) duringFault(parent context.Context) (ctx context.Context,
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.ends = append(q.ends, end)
-	if time.Now().Before(q.until) { // the request came during the injection
+	if q.holds() { // the request came during the injection
 		end()
 	}
 

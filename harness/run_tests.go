@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/contain"
+	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/testcommand"
 	"github.com/capsize-dev/capsize/internal/owntests"
@@ -65,6 +66,8 @@ func (r *run) prepareTests(ctx context.Context) error {
 	r.tests = owntests.New(commands, r.executor, settings, replay.Rand(r.test.Seed, streamTests))
 	r.info.Tests.Template = r.tests.Template
 	r.info.Tests.Templates = r.tests.Templates
+	r.info.Tests.HasNoLoad = !r.tests.HasLoad()
+	go r.confirmPauses()
 
 	defer r.readAssertions(ctx, false) // those of the setup must not count for the load
 	first := r.tests.First()
@@ -82,6 +85,23 @@ func (r *run) prepareTests(ctx context.Context) error {
 		return remedy.With(fmt.Errorf("%s failed on %s before any fault: %w", first.Name, first.Node, err), remedy.Textf("correct the command"))
 	}
 	return nil
+}
+
+// confirmPauses lets each program that has paused the faults continue, once they are healed. It ends with the run.
+func (r *run) confirmPauses() {
+	isHealed := func() bool { return r.loading.Load() == nil || r.lanes.isHealed() }
+	for {
+		select {
+		case <-r.lost.Done():
+			return
+		case node := <-r.quiet.waiting:
+			if pollUntil(r.lost, isHealed) {
+				confirm := []string{"/bin/sh", "-c", "echo >" + project.SDKHealed}
+				// If this fails, the program gives up waiting by itself.
+				_, _ = r.executor.execute(r.lost, testcommand.Command{Name: "end of the faults", Node: node, Args: confirm})
+			}
+		}
+	}
 }
 
 // runTests does steps 3 to 5 of [Run].

@@ -55,8 +55,11 @@ func (a *app) trustPlan(path string) error {
 			}
 			listing = trust.Indented(loaded.Detailed(commands))
 		}
-		if len(commands) > 0 && !slices.Contains(shown, listing) {
-			tests = append(tests, commands)
+		if len(commands) == 0 {
+			continue
+		}
+		tests = append(tests, commands)
+		if !slices.Contains(shown, listing) { // tests that differ only in their secrets look the same
 			shown = append(shown, listing)
 		}
 	}

@@ -87,7 +87,7 @@ func (p Plan) IsProgram() bool {
 func (p Plan) Server() Plan { return plankey.Only(keys, plankey.Program|plankey.Server, p) }
 
 // Commands returns, as keys with values, what the plan would run on this machine and what that would get to see. For a built-in
-// target, these are the environment variables that could make it run code.
+// target, these are the images and the environment variables that could make it run other code than its own.
 func (p Plan) Commands() (lines []string) {
 	if p.IsCompose() {
 		return p.composeCommands()
@@ -95,10 +95,16 @@ func (p Plan) Commands() (lines []string) {
 	if p.IsProgram() {
 		return p.commands()
 	}
-	if variables := plankey.VariablesToTrust(p.Env); len(variables) > 0 {
-		return []string{"env: " + Command(variables).String()}
+	if p.Image != "" {
+		lines = append(lines, "image: "+p.Image)
 	}
-	return nil
+	if plankey.NamesImage(p.UpgradeTo) {
+		lines = append(lines, "upgrade_to: "+p.UpgradeTo)
+	}
+	if variables := plankey.VariablesToTrust(p.Env); len(variables) > 0 {
+		lines = append(lines, "env: "+Command(variables).String())
+	}
+	return lines
 }
 
 // NeedsTrust reports whether a file with the plan runs only if the user trusts it or allows its commands.

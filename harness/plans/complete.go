@@ -28,6 +28,7 @@ const simulatedServerRate = 100
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	p.Program = "" // it is about an earlier run
 	p.Accept = nil
+	p.learnSecrets()
 	p = p.withSnapshot()
 	p.Roles = c.withExactTargets(p.Roles)
 	regionNodes := 0

@@ -113,6 +113,7 @@ func (c Parts) Inspect(ctx context.Context, p Plan, progress func(string)) (Insp
 		return Inspection{}, nil
 	}
 	p = p.withSnapshot()
+	p.learnSecrets()
 	target, err := c.TargetOf(p)
 	if err == nil && p.Runtime == "" {
 		p.Runtime = c.usualRuntime(p, target)

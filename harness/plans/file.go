@@ -53,7 +53,7 @@ func Read(path string) (Plan, error) {
 	if slices.Contains(p.Compose, path) && err == nil {
 		p.Snapshot.Add(path, text)
 	}
-	return p, err
+	return p.withStoredSecrets(), err
 }
 
 func readText(path string) ([]byte, error) { return yamlfile.Read("the plan", path) }
@@ -113,7 +113,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
 func (p Plan) Save(folder store.Folder, comment string) error {
-	p = p.pinnedTo(folder)
+	p = p.pinnedTo(folder).asStored()
 	head := "# " + strings.ReplaceAll(comment, "\n", "\n# ") + "\n"
 	return folder.WriteFile(store.ReproFile, append([]byte(head), p.storedText()...))
 }

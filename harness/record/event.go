@@ -118,6 +118,9 @@ const (
 
 	// QuietRequested means that a test has asked for a time without faults, whose length is For.
 	QuietRequested EventKind = "quiet-requested"
+	// FaultsPaused means that a test in the node has asked for no faults until its next FaultsResumed.
+	FaultsPaused  EventKind = "faults-paused"
+	FaultsResumed EventKind = "faults-resumed"
 	// TestFailed means that the test command Text has exited with an error for the first time. Log is from its output.
 	TestFailed EventKind = "test-failed"
 )
@@ -128,7 +131,8 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
 		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired, WritesSynced,
-		SettingSeen, AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, QuietRequested, TestFailed:
+		SettingSeen, AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, QuietRequested, TestFailed,
+		FaultsPaused, FaultsResumed:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -60,7 +60,8 @@ type RunInfo struct {
 	Command     string                  `json:"command,omitempty"`    // of a server program of the user's
 	Bug         string                  `json:"bug,omitempty"`
 	Runtime     string                  `json:"runtime,omitempty"`
-	Env         []string                `json:"env,omitempty"` // of Test.Env, as NAME=VALUE
+	Env         []string                `json:"env,omitempty"`   // of Test.Env, as NAME=VALUE
+	Image       string                  `json:"image,omitempty"` // of Test.Image
 	Workload    string                  `json:"workload"`
 	Nemesis     string                  `json:"nemesis"`
 	Nodes       []string                `json:"nodes"`
@@ -160,6 +161,8 @@ type RunInfo struct {
 	Tests *OwnTests `json:"tests,omitempty"`
 	// WithoutAssertions has the [Executable].WithoutAssertions of all servers, as NODE:PATH.
 	WithoutAssertions []string `json:"without_assertions,omitempty"`
+	// ToolsWithoutAssertions is the same for [Executable].ToolWithoutAssertions.
+	ToolsWithoutAssertions []string `json:"tools_without_assertions,omitempty"`
 
 	// IgnoredCondition is set if the contract check saw a conditional write take effect although its condition was
 	// false.
@@ -235,7 +238,7 @@ func (info RunInfo) RealRuntime() string {
 
 // NeedsTrust reports whether the run can be repeated from its files only if the user trusts them or allows their commands.
 func (info RunInfo) NeedsTrust() bool {
-	return info.Command != "" || len(plankey.VariablesToTrust(info.Env)) > 0
+	return info.Command != "" || info.Image != "" || len(plankey.VariablesToTrust(info.Env)) > 0
 }
 
 // UnverifiedRead is a read that has not been seen to return a written value.

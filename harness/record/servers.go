@@ -46,6 +46,8 @@ type Executable struct {
 	// WithoutAssertions is the path of a program in the image that has an Antithesis SDK whose assertions are compiled out. It is only
 	// looked for in a project with its own tests.
 	WithoutAssertions string `json:",omitempty"`
+	// ToolWithoutAssertions is such a program that neither the service nor a test command is known to run.
+	ToolWithoutAssertions string `json:",omitempty"`
 	// Supervision is set if the simulation runtime runs the program unchanged, under a supervisor. Otherwise the simulator is compiled into it.
 	Supervision *Supervision `json:",omitempty"`
 }
@@ -100,11 +102,17 @@ func serverKey(key, role string) string { return strings.TrimSpace(key + " " + r
 
 // SetServers records the executables that the run uses.
 func (info *RunInfo) SetServers(servers Servers) {
-	info.WithoutAssertions = nil
-	defer func() { slices.Sort(info.WithoutAssertions) }()
+	info.WithoutAssertions, info.ToolsWithoutAssertions = nil, nil
+	defer func() {
+		slices.Sort(info.WithoutAssertions)
+		slices.Sort(info.ToolsWithoutAssertions)
+	}()
 	for role, e := range servers {
 		if e.WithoutAssertions != "" {
 			info.WithoutAssertions = append(info.WithoutAssertions, role+":"+e.WithoutAssertions)
+		}
+		if e.ToolWithoutAssertions != "" {
+			info.ToolsWithoutAssertions = append(info.ToolsWithoutAssertions, role+":"+e.ToolWithoutAssertions)
 		}
 		values := map[string]string{
 			serverHashKey: e.SHA256, serverGoKey: e.GoVersion, serverSourceKey: e.Source, serverCommitKey: e.Revision, serverNoteKey: e.Note,

@@ -3,7 +3,6 @@ package compose
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,32 +13,9 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/host/inputfile"
 	"github.com/capsize-dev/capsize/internal/host/secret"
+	"github.com/capsize-dev/capsize/internal/host/secret/credential"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
-
-var (
-	// secretName matches a name that ends in a word for a secret, or in such a word and a number.
-	secretName = regexp.MustCompile(
-		`(?i)(pass(words?|wd|phrase)?|pwd?|secret|token|cookie|auth|credentials?|salt|([_.-]|api|access|secret|private|master)key)[_.-]?\d*$`)
-	// qualifiedName matches a name in which other words follow, such as SECRET_KEY_BASE.
-	qualifiedName = regexp.MustCompile(`(?i)(password|passwd|secret|(^|[_.-])(pass|pwd?|token|api_?key))[_.-]`)
-	// settingName matches the qualified names that are about a secret, such as PASSWORD_FILE.
-	settingName = regexp.MustCompile(`(?i)[_.-](file|path|dir|ur[il]|endpoint|host|port|name|id|type|mode|method|encryption|algorithm|policy|` +
-		`provider|backend|header|prefix|issuer|audience|length|size|ttl|timeout|lifetime|expir\w*|seconds|minutes|ms)$`)
-
-	quantityValue = regexp.MustCompile(`^\d{1,5}[a-z]{0,2}$`)
-	switchValue   = regexp.MustCompile(`(?i)^(true|false|none|enabled|disabled|required|optional)$`)
-	// pathValue needs more than a leading slash, which one base64 password in 64 has too.
-	pathValue   = regexp.MustCompile(`^(\.\.?|/[a-z][a-z_-]{2,})(/[\w.-]+)+/?$`)
-	urlPassword = regexp.MustCompile(`://[^:/@\s]*:([^@/\s]+)@`)
-)
-
-// holdsSecret reports whether the value of a variable is a secret.
-func holdsSecret(name, value string) bool {
-	isQualified := qualifiedName.MatchString(name) && !settingName.MatchString(name) && !quantityValue.MatchString(value)
-	isNamed := isQualified || secretName.MatchString(name)
-	return isNamed && name != "PWD" && !switchValue.MatchString(value) && !pathValue.MatchString(value)
-}
 
 // secretValue is a text to redact.
 type secretValue struct{ text, placeholder string }
@@ -48,14 +24,15 @@ type secretValue struct{ text, placeholder string }
 type secretSet map[secretValue]bool
 
 func (s secretSet) noteVariable(name, value string) {
-	if holdsSecret(name, value) {
+	if credential.InVariable(name, value) {
 		s[secretValue{value, "{env:" + name + "}"}] = true
 	}
 }
 
-func (s secretSet) noteURLs(text string) {
-	for _, match := range urlPassword.FindAllStringSubmatch(text, -1) {
-		s[secretValue{match[1], "{password}"}] = true
+// noteWithin notes the secrets inside a text or a command, such as the password of a connection string.
+func (s secretSet) noteWithin(words ...string) {
+	for value, name := range credential.Values(words...) {
+		s[secretValue{value, "{" + strings.ToLower(name) + "}"}] = true
 	}
 }
 
@@ -79,14 +56,22 @@ func (s secretSet) noting(text string, lookup template.Mapping) template.Mapping
 func (s secretSet) noteContainers(p *project.Project, parsed *types.Project) {
 	for _, config := range parsed.Configs {
 		s.noteVariable(config.Environment, cmp.Or(config.Content, parsed.Environment[config.Environment]))
+		s.noteWithin(config.Content)
 	}
 
 	isRead := map[string]bool{}
 	for _, c := range p.Containers {
+		s.noteWithin(slices.Concat(c.Entrypoint, c.Command)...)
+		if c.Health != nil {
+			s.noteWithin(c.Health.Test...)
+		}
+		for _, hook := range slices.Concat(c.PostStart, c.PreStop) {
+			s.noteWithin(hook.Command...)
+		}
 		for _, variables := range variablesOf(c) {
 			for name, value := range variables {
 				s.noteVariable(name, value)
-				s.noteURLs(value)
+				s.noteWithin(value)
 			}
 		}
 		for _, reference := range parsed.Services[c.Service].Secrets {
@@ -131,9 +116,10 @@ func (s secretSet) learn(p *project.Project, file string) error {
 			file, prose.Number(maxSecrets), inputfile.MaxSize>>20).Try("remove the secrets that the test does not need")
 	}
 
-	// A text with several names gets the same placeholder in every process.
+	// A text with several names gets the same placeholder in every process, and a variable's name says the most.
 	byPlaceholder := func(a, b secretValue) int {
-		return cmp.Or(strings.Compare(a.placeholder, b.placeholder), strings.Compare(a.text, b.text))
+		byName := strings.Count(b.placeholder, ":") - strings.Count(a.placeholder, ":")
+		return cmp.Or(byName, strings.Compare(a.placeholder, b.placeholder), strings.Compare(a.text, b.text))
 	}
 	for _, value := range slices.SortedFunc(maps.Keys(s), byPlaceholder) {
 		if !isMounted(p, value.text) {
@@ -151,14 +137,11 @@ func isMounted(p *project.Project, text string) bool {
 	})
 }
 
-// publicDefaults are passwords that are no secret, and that occur in the logs of many servers as ordinary words.
-var publicDefaults = []string{"admin", "default", "example", "guest", "mysql", "password", "postgres", "redis", "root"}
-
 // LearnSecret makes this process redact a value, unless it is a public default or a part of a name that every report shows. Redacting
 // that would hide the name and give the password away.
 func LearnSecret(p *project.Project, value, placeholder string) {
 	isShown := func(c *project.Container) bool { return strings.Contains(c.Node+" "+c.Image+" "+p.Name, value) }
-	if !slices.Contains(publicDefaults, value) && !slices.ContainsFunc(p.Containers, isShown) {
+	if !credential.IsPublic(value) && !slices.ContainsFunc(p.Containers, isShown) {
 		secret.Learn(value, placeholder)
 	}
 }

@@ -133,7 +133,7 @@ func (s *survey) substitute(file, text string, lookup template.Mapping) (string,
 		return "", err
 	}
 	result, err := template.Substitute(text, s.variables.noting(text, s.watched(file, text, lookup)))
-	s.secrets.noteURLs(result)
+	s.secrets.noteWithin(result)
 	return result, cmp.Or(s.budget.err, err)
 }
 

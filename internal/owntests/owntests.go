@@ -85,6 +85,11 @@ func (s *Schedule) countRunning(kinds ...testcommand.Kind) (count int) {
 	return count
 }
 
+// HasLoad reports whether the template has a command that runs during the faults.
+func (s *Schedule) HasLoad() bool {
+	return slices.ContainsFunc(s.commands, func(c testcommand.Command) bool { return c.Name.Kind().IsLoad() })
+}
+
 // First returns the command that prepares the run, or nil.
 func (s *Schedule) First() *testcommand.Command { return s.choose(testcommand.First) }
 

@@ -30,6 +30,6 @@
 // Unlike in a real outage, a published port accepts connections while its node is down. [nodes.Node.DialPort] therefore refuses to
 // connect to a node that is down.
 //
-// No container sees the host's files, and only a service of a Compose project can gain privileges, as through sudo. A node of a Compose
-// project can reach only its cluster. Any other node can reach whatever an ordinary container can, including the host and the internet.
+// No container sees the host's files, and only a service of a Compose project can gain privileges, as through sudo. A node can
+// reach only its cluster.
 package containers

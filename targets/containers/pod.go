@@ -19,6 +19,7 @@ import (
 
 	"github.com/capsize-dev/capsize/internal/contract/project"
 	"github.com/capsize-dev/capsize/internal/node/nodemain"
+	"github.com/capsize-dev/capsize/internal/node/server"
 	"github.com/capsize-dev/capsize/internal/runtimes/agent"
 	"github.com/capsize-dev/capsize/internal/runtimes/images"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -76,6 +77,7 @@ func (d *docker) MakeNode(ctx context.Context, node string) (made nodes.Place, e
 		return made, fmt.Errorf("cannot inspect the sandbox container of %s: %w", node, err)
 	}
 	made.Disk, made.Agent = dataFolder, agent.Dial(made.Addresses[agentPort], token)
+	made.IsRouted = true
 	d.agents.Store(node, made.Agent)
 	if name := d.storage.SDKPlace(node); name != "" {
 		made.SDKDir = path.Join(plainFolder, name)
@@ -124,8 +126,11 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 		ConfigModifier: func(config *container.Config) { config.Hostname = node },
 		HostConfigModifier: func(host *container.HostConfig) {
 			host.PortBindings = published
-			confine(host, "NET_ADMIN", "NET_RAW")
-			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
+			confine(host, "NET_ADMIN", "NET_RAW", "NET_BIND_SERVICE")
+			// The engine resolves the cluster's names itself, and would pass all others to the host's resolver.
+			host.DNS = []netip.Addr{server.Resolver}
+			host.DNSSearch = []string{"."} // instead of the host's domains
+			if d.Env.ClocksShift {         // the agent changes the memory of processes of other users, whose orphans come here
 				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
 			}
 			host.ReadonlyRootfs = !d.Env.NodesMove // the agent then rewrites /etc/hosts, which the processes share

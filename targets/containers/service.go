@@ -10,7 +10,6 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/capsize-dev/capsize/internal/contract/project"
-	"github.com/capsize-dev/capsize/internal/node/server"
 )
 
 // This file applies what a Compose file says about a container, beyond its networks and its mounts.
@@ -26,13 +25,10 @@ func configureSandbox(request *testcontainers.ContainerRequest, c *project.Conta
 	request.HostConfigModifier = func(host *container.HostConfig) {
 		usual(host)
 		host.ExtraHosts = c.ExtraHosts
-		// The engine resolves the project's names itself, and would pass all others to the host's resolver.
-		host.DNS = append(slices.Clone(c.Resolver.Servers), server.Resolver)
-		host.CapAdd = append(host.CapAdd, "NET_BIND_SERVICE")
+		host.DNS = slices.Concat(c.Resolver.Servers, host.DNS)
 		host.DNSOptions = c.Resolver.Options
-		host.DNSSearch = c.Resolver.Search
-		if len(host.DNSSearch) == 0 {
-			host.DNSSearch = []string{"."} // instead of the host's domains
+		if len(c.Resolver.Search) > 0 {
+			host.DNSSearch = c.Resolver.Search
 		}
 		if host.Sysctls == nil {
 			host.Sysctls = map[string]string{}

@@ -148,12 +148,16 @@ func inOrder(ctx context.Context, steps ...func(context.Context) error) error {
 
 // makeNodes makes the places of the nodes and creates their processes, without starting them.
 func (d *deployment) makeNodes(ctx context.Context) error {
-	return inParallel(d.allNodes, func(n *Node) (err error) {
+	err := inParallel(d.allNodes, func(n *Node) (err error) {
 		if n.place, err = d.host.MakeNode(ctx, n.name); err != nil {
 			return err
 		}
 		return n.makeProcesses(ctx, false)
 	})
+	if err != nil || !d.allNodes[0].place.IsRouted {
+		return err
+	}
+	return d.fence(ctx)
 }
 
 func (d *deployment) startRoles(ctx context.Context) error {

@@ -82,6 +82,7 @@ type Place struct {
 	Agent     *agent.Client
 	Disk      string // folder in which the agent finds the disk, if that is limited
 	SDKDir    string // where the agent finds the assertions of a Compose project's container, or ""
+	IsRouted  bool   // its network leads to the host and beyond, until the agent has fenced it
 }
 
 // State is the state of a process.

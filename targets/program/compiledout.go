@@ -24,9 +24,8 @@ var compiledOut sync.Map
 // scannedKey has all that decides which files are examined. The projects of one nightly run may share a service's name and its image.
 type scannedKey struct{ image, mounts, roots string }
 
-// findCompiledOut returns the path of an executable whose SDK is compiled out, or "".
-func findCompiledOut(ctx context.Context, c *project.Container) (string, error) {
-	roots := append([]string{"/opt/antithesis", "/usr/local/bin"}, programPaths(c)...)
+// findCompiledOut returns the path of an executable at or below some roots whose SDK is compiled out, or "".
+func findCompiledOut(ctx context.Context, c *project.Container, roots ...string) (string, error) {
 	key := scannedKey{image: c.Resolved.Ref + c.Resolved.Path, roots: strings.Join(roots, "\n")}
 	for _, m := range c.Mounts {
 		key.mounts += m.Store.Source + ":" + m.Target + "\n"

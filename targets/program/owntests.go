@@ -81,10 +81,17 @@ func (t *testsTarget) Build(ctx context.Context, runtime string, progress func(s
 	}
 	for _, c := range p.Containers {
 		server := servers[c.Node]
-		if server.WithoutAssertions, err = findCompiledOut(ctx, c); err != nil {
+		tested := append(programPaths(c), "/opt/antithesis")
+		if server.WithoutAssertions, err = findCompiledOut(ctx, c, tested...); err != nil {
 			return nil, err
 		}
-		if server.WithoutAssertions != "" {
+		if server.ToolWithoutAssertions, err = findCompiledOut(ctx, c, "/usr/local/bin"); err != nil {
+			return nil, err
+		}
+		if server.ToolWithoutAssertions == server.WithoutAssertions {
+			server.ToolWithoutAssertions = ""
+		}
+		if server.WithoutAssertions+server.ToolWithoutAssertions != "" {
 			servers = withServer(servers, c.Node, server)
 		}
 	}

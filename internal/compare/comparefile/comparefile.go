@@ -189,7 +189,7 @@ func (f *File) Row(target string) *Row {
 // SetPlan stores the conditions for targets without a plan.
 func (f *File) SetPlan(conditions plans.Plan) {
 	conditions.Target = plans.DefaultTarget // the text of a plan needs one
-	f.Plan = string(conditions.Text())
+	f.Plan = string(conditions.WithoutSecrets().Text())
 	f.PlanKeys = slices.Sorted(maps.Keys(conditions.Given))
 }
 

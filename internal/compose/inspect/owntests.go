@@ -46,20 +46,7 @@ func (c *Choices) readTests(given plans.TestCommands) (all []testcommand.Command
 	slices.SortStableFunc(all, func(a, b testcommand.Command) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 	})
-	return all, checkDrivers(all)
-}
-
-func checkDrivers(all []testcommand.Command) error {
-	for _, c := range all {
-		isItsDriver := func(other testcommand.Command) bool {
-			return other.Name.Template() == c.Name.Template() && other.Name.Kind().IsDriver()
-		}
-		if !slices.ContainsFunc(all, isItsDriver) {
-			return advice.Refuse("the test %s has no driver beside it, so nothing would use the system during the faults", c.Name).
-				Try("add a command whose name begins with parallel_driver_, serial_driver_ or singleton_driver_")
-		}
-	}
-	return nil
+	return all, nil
 }
 
 func (c Choices) runsTests(node string) bool {

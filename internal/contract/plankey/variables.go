@@ -37,3 +37,14 @@ func VariablesToTrust(env []string) []string {
 	slices.Sort(variables)
 	return variables
 }
+
+// version matches a tag of a built-in target's own image.
+var version = regexp.MustCompile(`^(v?\d[\w.+-]*)?$`)
+
+// NamesImage reports whether the value of upgrade_to for a built-in target is an image, and not one of its versions.
+func NamesImage(upgradeTo string) bool {
+	if strings.Contains(upgradeTo, " ") { // it is the command of a user's server
+		return false
+	}
+	return !version.MatchString(upgradeTo) || strings.HasSuffix(upgradeTo, ".tar")
+}

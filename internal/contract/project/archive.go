@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+
 	"time"
 )
 
@@ -37,16 +38,33 @@ func (s *Store) Archive(w *tar.Writer, name string) error {
 // maxCopy is the largest size of a copy. Each run makes it again, and may keep it in memory.
 const maxCopy = 1 << 30
 
-// ErrTooLarge is wrapped by the error of a store whose source is too large to be copied.
-var ErrTooLarge = errors.New("it has more than 1 GB")
+// CheckSize returns an error if the source of a store is too large to be copied, or cannot be read.
+func (s *Store) CheckSize() error {
+	if s.Source == "" {
+		return nil
+	}
+	var size int64
+	return s.walkSource(func(_, _ string, info fs.FileInfo) error {
+		if size += info.Size(); size > maxCopy {
+			return fmt.Errorf("cannot copy %s: it has more than 1 GB, which is the limit for a bind mount", s.Name)
+		}
+		return nil
+	})
+}
 
 func (s *Store) archiveSource(w *tar.Writer, name string) error {
-	var size int64
-	err := filepath.WalkDir(s.Source, func(file string, entry fs.DirEntry, err error) error {
-		var info fs.FileInfo
-		if err == nil {
-			info, err = entry.Info()
-		}
+	err := s.walkSource(func(file, relative string, info fs.FileInfo) error {
+		return archiveFile(w, file, path.Join(name, relative), info)
+	})
+	if err != nil {
+		return fmt.Errorf("cannot copy %s: %w", s.Name, err)
+	}
+	return nil
+}
+
+// walkSource visits the files that a copy of the store has.
+func (s *Store) walkSource(visit func(file, relative string, info fs.FileInfo) error) error {
+	return filepath.Walk(s.Source, func(file string, info fs.FileInfo, err error) error {
 		if errors.Is(err, fs.ErrNotExist) { // the user's own cluster may be running
 			return nil
 		}
@@ -54,24 +72,16 @@ func (s *Store) archiveSource(w *tar.Writer, name string) error {
 			return err
 		}
 
-		size += info.Size()
-		if size > maxCopy {
-			return ErrTooLarge
-		}
 		relative, _ := filepath.Rel(s.Source, file) // the file is below the source
 		relative = filepath.ToSlash(relative)
-		if err := archiveFile(w, file, path.Join(name, relative), info); err != nil {
+		if err := visit(file, relative, info); err != nil {
 			return err
 		}
-		if entry.IsDir() && slices.Contains(s.Nested, relative) {
+		if info.IsDir() && slices.Contains(s.Nested, relative) {
 			return fs.SkipDir
 		}
 		return nil
 	})
-	if err != nil {
-		return fmt.Errorf("cannot copy %s: %w", s.Name, err)
-	}
-	return nil
 }
 
 // archiveFile writes a directory, a regular file or a link, which it does not follow. It leaves out sockets, pipes and devices.

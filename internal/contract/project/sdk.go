@@ -7,6 +7,8 @@ const (
 	SDKOutput = SDKDir + "/" + SDKOutputName
 	// SDKLibraryOutput is for the library, which only appends.
 	SDKLibraryOutput = SDKDir + "/" + SDKLibraryOutputName
+	// SDKHealed is empty while a program that has paused the faults waits for their heal.
+	SDKHealed = SDKDir + "/.healed"
 
 	SDKOutputName        = "sdk.jsonl"
 	SDKLibraryOutputName = ".library.jsonl"

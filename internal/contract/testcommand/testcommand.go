@@ -18,7 +18,7 @@ const Workload = "tests"
 // Operation is the function of those operations. Their key is the command's name.
 const Operation = "run"
 
-// The default faults are those that the layout's own platform injects unless it is told otherwise. They overlap, as they do there.
+// The default faults stop no node, because tests in this layout may assume that. They overlap, as on its own platform.
 const (
 	NetworkFaults = "partition+slow"
 	ProcessFaults = "pause"

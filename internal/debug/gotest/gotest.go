@@ -126,7 +126,7 @@ func regressionTest(s repro.KnownViolation, pkg string, own bool, seeds int) ([]
 	err := regression.Execute(&text, map[string]any{
 		"Package": pkg, "Imports": append(setup.imports, "harness/harnesstest"), "Init": setup.init, "Parts": setup.parts, "Seeds": seeds,
 		"Name": Name(s.Want.Anomaly), "Summary": console.OneLine(s.Results.Findings[0].Summary),
-		"Plan": "`\n" + strings.ReplaceAll(string(s.Plan.Text()), "`", "`+\"`\"+`") + "`",
+		"Plan": "`\n" + strings.ReplaceAll(string(s.Plan.WithoutSecrets().Text()), "`", "`+\"`\"+`") + "`",
 	})
 	if err != nil {
 		return nil, err

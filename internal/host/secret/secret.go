@@ -89,6 +89,9 @@ func New(names ...string) *Redactor {
 	return r
 }
 
+// forURLs converts base64 to its variant for URLs.
+var forURLs = strings.NewReplacer("+", "-", "/", "_")
+
 // forms returns the texts that give a value away.
 func forms(value string) []string {
 	if len(value) < minLength {
@@ -109,7 +112,7 @@ func forms(value string) []string {
 	for before := range 3 {
 		encoded := base64.RawStdEncoding.EncodeToString([]byte(strings.Repeat(" ", before) + value))
 		if own := encoded[(before*8+5)/6 : (before+len(value))*8/6]; len(own) >= minPiece {
-			all = append(all, own)
+			all = slices.Compact(append(all, own, forURLs.Replace(own)))
 		}
 	}
 	return all

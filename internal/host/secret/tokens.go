@@ -16,17 +16,26 @@ import (
 const (
 	// minToken is the length below which a value is not taken for a token. It is also the size of a [tokenStart].
 	minToken = 8
-	// generationSize is how many of the latest tokens are always known. Up to twice as many are, which takes about 50 MB.
-	generationSize = 250_000
+	// generationSize keeps the latest 250,000 tokens known, each also in its three forms in base64. Up to twice as many
+	// are, which takes about 200 MB.
+	generationSize = 4 * 250_000
 )
 
 // tokens belongs to the process, as [learned] does.
 var tokens = tokenIndex{limit: generationSize}
 
-// LearnToken is [Learn] for one of very many values. It ignores a short value, and the value is not recognized in base64.
+// LearnToken is [Learn] for one of very many values.
 //
 // A token that no client has received cannot be redacted, as when a server logs the token of a login that times out.
-func LearnToken(value, placeholder string) { tokens.add(value, placeholder) }
+func LearnToken(value, placeholder string) {
+	if len(value) < minToken { // the index cannot hold it
+		Learn(value, placeholder)
+		return
+	}
+	for _, text := range forms(value) {
+		tokens.add(text, placeholder)
+	}
+}
 
 // tokenIndex forgets its older generation whenever the current one is full.
 type tokenIndex struct {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
+	"strings"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
@@ -50,6 +52,11 @@ func fenceRules(peers []netip.Addr, canReject bool) [][]expr.Any {
 	for _, peer := range peers {
 		rules = append(rules, with(isAddress(peer, destinationV4, destinationV6), accept()))
 	}
+	for _, server := range nameservers() { // Podman resolves the names of a cluster on the host
+		const dnsPort, destinationPort = 53, 2
+		isServer := isAddress(server, destinationV4, destinationV6)
+		rules = append(rules, with(isServer, isProtocol(unix.IPPROTO_UDP), isPort(dnsPort, destinationPort), accept()))
+	}
 	if canReject { // so that a server does not wait for its timeout
 		rules = append(rules, with(isProtocol(unix.IPPROTO_TCP), resetTCP()))
 	}
@@ -81,4 +88,16 @@ func removeDefaultRoutes() error {
 		}
 	}
 	return err
+}
+
+// nameservers returns the DNS servers that the engine has given to the node.
+func nameservers() (servers []netip.Addr) {
+	config, _ := os.ReadFile("/etc/resolv.conf") // without it, the node has none
+	for line := range strings.Lines(string(config)) {
+		text, isServer := strings.CutPrefix(line, "nameserver")
+		if server, err := netip.ParseAddr(strings.TrimSpace(text)); isServer && err == nil && !server.IsLoopback() {
+			servers = append(servers, server)
+		}
+	}
+	return servers
 }

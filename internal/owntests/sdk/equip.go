@@ -22,7 +22,26 @@ const (
 	LocalOutputVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
 	outputDirVariable   = "ANTITHESIS_OUTPUT_DIR"
 	stopFaultsVariable  = "ANTITHESIS_STOP_FAULTS"
+	controlVariable     = "ANTITHESIS_FAULT_CONTROL"
 )
+
+// The arguments of the program in controlVariable.
+const pauseArgument, unpauseArgument = "--pause", "--unpause"
+
+const controlPath = "/usr/lib/capsize-fault-control"
+
+// controlScript passes its argument on as a message. After a pause, it waits until capsize confirms the heal. It gives
+// up after a minute, because there is no confirmation while the project starts.
+const controlScript = `#!/bin/sh
+umask 0
+[ "$1" != ` + pauseArgument + ` ] || : >` + project.SDKHealed + `
+` + libraryPath + ` "$1"
+waits=0
+while [ "$1" = ` + pauseArgument + ` ] && [ ! -s ` + project.SDKHealed + ` ] && [ $waits -lt 600 ]; do
+  sleep 0.1
+  waits=$((waits + 1))
+done
+`
 
 // Equip changes the containers of a cloned project, whose images have been prepared. It replaces the project's own library and variables,
 // because capsize would not see what goes there.
@@ -44,6 +63,11 @@ func Equip(p *project.Project) {
 		c.AddMount(project.Mount{Target: libraryPath, Store: library, ReadOnly: true})
 		if hasTests {
 			c.Env[stopFaultsVariable] = libraryPath
+			c.Env[controlVariable] = controlPath
+			control := &project.Store{
+				Name: controlPath, Kind: project.File, Mode: 0o755, Binary: []byte(controlScript), IsSpared: true,
+			}
+			c.AddMount(project.Mount{Target: controlPath, Store: control, ReadOnly: true})
 		}
 	}
 }

@@ -25,6 +25,7 @@ var symbols = []struct {
 	{"notify_coverage", returnZero},
 	{"__sanitizer_cov_trace_pc_guard_init", returnZero},
 	{"__sanitizer_cov_trace_pc_guard", returnZero},
+	{"__sanitizer_cov_trace_pc_guard_internal", returnZero},
 }
 
 // The offsets of the library's parts.

@@ -152,7 +152,12 @@ func (r *Reader) handle(node string, m message, stack string) error {
 		return r.handleAssertion(node, m.Assertion, stack)
 	case m.Setup.Status == "complete":
 		r.isSetUp = true
-	case m.StopFaults != nil:
+	case m.StopFaults == nil:
+	case *m.StopFaults == pauseArgument:
+		r.report(harness.Event{Kind: record.FaultsPaused, Node: node})
+	case *m.StopFaults == unpauseArgument:
+		r.report(harness.Event{Kind: record.FaultsResumed, Node: node})
+	default:
 		const longest = 24 * 60 * 60
 		seconds, err := strconv.ParseFloat(*m.StopFaults, 64)
 		if err != nil || !(seconds >= 0) {

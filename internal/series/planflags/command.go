@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/secret/credential"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
@@ -26,6 +27,7 @@ func needsFile(p plans.Plan) bool {
 // without any flags. If the schedule or a server that [needsFile] comes from a plan file, the command runs that file. If it comes from
 // nowhere, the command runs the plan that the run leaves in its directory.
 func Command(p, usual plans.Plan) cmdline.Command {
+	p, usual = p.WithoutSecrets(), usual.WithoutSecrets()
 	storedPlan := cmdline.New("run", store.ReproFile)
 	what, fromFile := p.Target, p.Schedule != nil || needsFile(p)
 	if fromFile {
@@ -76,7 +78,8 @@ func fileOf(p plans.Plan) (plans.Plan, error) {
 	if slices.Contains(p.Compose, p.File) {
 		return plans.Plan{Compose: []string{p.File}, File: p.File}, nil
 	}
-	return plans.Read(p.File)
+	file, err := plans.Read(p.File)
+	return file.WithoutSecrets(), err
 }
 
 // keepAddedPairs leaves only the pairs in a plan that its file does not have, because their flags add to the file.
@@ -134,7 +137,16 @@ func Typed(f *pflag.Flag) []cmdline.Flag {
 
 	var typed []cmdline.Flag
 	for _, value := range values {
+		value = withoutSecrets(f.Name, value)
 		typed = append(typed, cmdline.Flag{Name: f.Name, Value: value, IsSwitch: f.Value.Type() == "bool"})
 	}
 	return typed
+}
+
+// withoutSecrets returns the value of a flag as a stored plan has it.
+func withoutSecrets(flag, value string) string {
+	if flag == "env" {
+		return plans.Plan{Env: []string{value}}.WithoutSecrets().Env[0]
+	}
+	return credential.Mask{}.Words([]string{"--" + flag, value})[1]
 }

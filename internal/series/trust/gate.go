@@ -10,6 +10,8 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
+	"github.com/capsize-dev/capsize/internal/host/secret/credential"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
@@ -20,7 +22,7 @@ type Gate struct {
 	AllowAll bool      // the user has allowed untrusted commands for this time
 	Log      io.Writer // shows the commands that AllowAll admits
 
-	admitted []string // the commands so far, as they were shown
+	admitted []string // the hashes of the commands so far
 }
 
 // HasAdmitted reports whether any file had commands.
@@ -36,6 +38,7 @@ var (
 	ofServer  = subject{"commands", "contains commands that would run on your machine"}
 	ofCompose = subject{"services", "starts containers that would run on your machine"}
 	ofBuiltIn = subject{"variables", "sets environment variables that could run code"}
+	ofImage   = subject{"images", "names images that would run on your machine"}
 )
 
 // Admit refuses the commands of a file, unless the user trusts them or has allowed them for this time.
@@ -52,14 +55,17 @@ func (g *Gate) AdmitPlan(p plans.Plan, from string) error {
 	if p.IsProgram() {
 		return g.Admit(p.Commands(), from)
 	}
+	if p.Image != "" || plankey.NamesImage(p.UpgradeTo) {
+		return g.admit(p.Commands(), from, ofImage)
+	}
 	return g.admit(p.Commands(), from, ofBuiltIn)
 }
 
 func (g *Gate) admit(commands []string, from string, what subject) error {
-	shown := Indented(commands)
-	if len(commands) == 0 || slices.Contains(g.admitted, shown) {
+	if len(commands) == 0 || slices.Contains(g.admitted, hashOf(commands)) {
 		return nil
 	}
+	shown := Indented(commands)
 
 	record, _ := Open() // an unreadable record trusts nothing
 	switch {
@@ -68,7 +74,7 @@ func (g *Gate) admit(commands []string, from string, what subject) error {
 	case !record.Allows(commands):
 		return refuseCommands(record, shown, from, what)
 	}
-	g.admitted = append(g.admitted, shown)
+	g.admitted = append(g.admitted, hashOf(commands))
 	return nil
 }
 
@@ -89,9 +95,9 @@ func refuseCommands(record Record, shown, from string, what subject) error {
 	return refusal.Tryf("%s, or trust the plan with: %s", do, command)
 }
 
-// Indented returns each line of some commands after a newline and an indentation.
+// Indented returns each line of some commands after a newline and an indentation, and without its secrets.
 func Indented(commands []string) string {
-	return strings.ReplaceAll("\n"+strings.Join(commands, "\n"), "\n", "\n    ")
+	return strings.ReplaceAll("\n"+credential.Mask{}.Text(strings.Join(commands, "\n")), "\n", "\n    ")
 }
 
 // Set is [Record.Set] for the current directory.

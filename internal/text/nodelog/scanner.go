@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"unsafe"
 )
 
 // These limits bound the memory of a Scanner, whatever it reads.
@@ -67,8 +68,9 @@ func (s *Scanner) Write(text []byte) (int, error) {
 }
 
 func (s *Scanner) endLine() {
-	if line := string(s.pending); len(s.window) > 0 || mayBeginFailure(line) {
-		s.window = append(s.window, Shorten(line, keptLine))
+	// A simulation collects garbage only now and then, so a copy of each line would make its memory follow the log.
+	if len(s.window) > 0 || mayBeginFailure(unsafe.String(unsafe.SliceData(s.pending), len(s.pending))) {
+		s.window = append(s.window, Shorten(string(s.pending), keptLine))
 		s.starts = append(s.starts, s.lineStart)
 	}
 	s.pending = s.pending[:0]

@@ -132,6 +132,33 @@ func TestACommandCanStopTheFaults(t *testing.T) {
 	p.run(line, exitcode.Valid)
 }
 
+// The workload is the own program of a service, and the template only releases it and keeps the faults going.
+func TestADriverThatIsAServiceGetsATrueVerdict(t *testing.T) {
+	t.Parallel()
+	const line = "capsize run compose.yaml --allow-command --runtime simulation --seed 1 --time-limit 30s"
+	const mountTool = `sed -i 's|./driver.py:/driver.py:ro|&, ./tool:/usr/local/bin/tool:ro|' compose.yaml`
+	for _, c := range []struct {
+		name, setup, flags string
+		exit               int
+		text               string
+	}{
+		{"it pauses the faults", "true", "", exitcode.Valid, "no failures"},
+		{"it does not pause them", "true", " --env IGNORE_CONTROL=1", exitcode.Violation, "while faults are paused"},
+		{"it ends early", "true", " --env END_EARLY=1", exitcode.Valid, "no failures"},
+		{"only first", "rm tests/serial_driver_idle", "", exitcode.Valid, "no failures"},
+		{"only anytime", "mv tests/serial_driver_idle tests/anytime_idle", "", exitcode.Valid, "no failures"},
+		{"a tool has an unused SDK", mountTool, "", exitcode.Valid, "a test runs driver:/usr/local/bin/tool"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, "testdata/owndriver")
+			p.write("tool", "\x7fELF dep github.com/antithesishq/antithesis-sdk-go")
+			p.run(c.setup, 0)
+			p.shows(line+c.flags, c.exit, c.text)
+		})
+	}
+}
+
 func TestALabelExemptsAServiceFromFaults(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, ownTests)

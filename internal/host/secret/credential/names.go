@@ -1,0 +1,52 @@
+package credential
+
+import (
+	"regexp"
+	"slices"
+)
+
+// This file decides from a name whether its value is a secret.
+
+var (
+	// secretVariable matches a name that ends in a word for a secret, or in such a word and a number.
+	secretVariable = regexp.MustCompile(`(?i)(pass(words?|wd|phrase)?|pwd?|secret|token|cookie|auth|credentials?|salt|` +
+		`([_.-]|api|access|secret|private|master)key)[_.-]?\d*$`)
+	// qualifiedName matches a name in which other words follow, such as SECRET_KEY_BASE.
+	qualifiedName = regexp.MustCompile(`(?i)(password|passwd|secret|(^|[_.-])(pass|pwd?|token|api_?key))[_.-]`)
+	// settingName matches the qualified names that are about a secret, such as PASSWORD_FILE.
+	settingName = regexp.MustCompile(`(?i)[_.-](file|path|dir|ur[il]|endpoint|host|port|name|id|type|mode|method|` +
+		`encryption|algorithm|policy|provider|backend|header|prefix|issuer|audience|length|size|ttl|timeout|lifetime|` +
+		`expir\w*|seconds|minutes|ms)$`)
+
+	// secretField is narrower than secretVariable, because a flag or a field named "auth" or "key" is mostly a setting.
+	secretField = regexp.MustCompile(`(?i)(pass(word|wd|phrase)|pwd|secret|token|(^|[_.-]|require)pass|masterauth|` +
+		`(api|access|secret|private|master|account|subscription|license|auth|functions)[_.-]?key|^sig|signature)$`)
+	// harmlessField matches etcd's name for a cluster, and the tokens that order or paginate requests.
+	harmlessField = regexp.MustCompile(`(?i)(cluster|fenc(e|ing)|page|continuation|initial)[_.-]?token$`)
+
+	quantityValue = regexp.MustCompile(`^\d{1,5}[a-z]{0,2}$`)
+	switchValue   = regexp.MustCompile(`(?i)^(true|false|none|null|enabled|disabled|required|optional)$`)
+	// pathValue needs more than a leading slash, which one base64 password in 64 has too.
+	pathValue = regexp.MustCompile(`^(\.\.?|/[a-z][a-z_-]{2,})(/[\w.-]+)+/?$`)
+)
+
+// InVariable reports whether the whole value of an environment variable is a secret.
+func InVariable(name, value string) bool {
+	isQualified := qualifiedName.MatchString(name) && !settingName.MatchString(name) && !quantityValue.MatchString(value)
+	isNamed := isQualified || secretVariable.MatchString(name)
+	return isNamed && name != "PWD" && !isSetting(value)
+}
+
+func inField(name, value string) bool {
+	return secretField.MatchString(name) && !harmlessField.MatchString(name) && !isSetting(value)
+}
+
+func isSetting(value string) bool {
+	return switchValue.MatchString(value) || pathValue.MatchString(value)
+}
+
+// publicDefaults are passwords that are no secret, and that occur in the logs of many servers as ordinary words.
+var publicDefaults = []string{"admin", "default", "example", "guest", "mysql", "password", "postgres", "redis", "root"}
+
+// IsPublic reports whether a value is the well-known default password of some server.
+func IsPublic(value string) bool { return slices.Contains(publicDefaults, value) }
