@@ -17,6 +17,7 @@ type flaw struct {
 	wrong     []int         // the Index of each operation that was wrong in this way
 	atLeast   bool          // there may be more
 	staleness time.Duration // of the oldest answer
+	stalest   example       // of that answer
 	example   example
 	more      []example // of other wrong operations
 }
@@ -74,6 +75,15 @@ func (a *audit) note(name string, wrong int32, show func() example) *flaw {
 		f.more = append(f.more, e)
 	}
 	return f
+}
+
+// noteStale is note for a read that was stale by some time.
+func (a *audit) noteStale(read int32, by time.Duration, show func() example) {
+	if f := a.note(StaleRead, read, show); by > f.staleness {
+		f.staleness = by
+		f.stalest = show()
+		f.stalest.at = a.pair(read).Index
+	}
 }
 
 // mention is note for an operation that does not count, because it only missed a write that is gone in the end.

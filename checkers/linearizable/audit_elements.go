@@ -158,13 +158,12 @@ func (e *elementsAudit) read(i int32) {
 	if all := sort.Search(len(e.placed), func(n int) bool { return e.elements[e.placed[n]].placed >= o.Call }); some < all {
 		missing := e.placed[slices.IndexFunc(e.placed, func(v value) bool { return e.in[v] != mark })]
 		m := &e.elements[missing]
-		f := e.note(StaleRead, i, func() example {
+		e.noteStale(i, e.pair(i).Call-e.pair(m.placer).Return, func() example {
 			if m.acked < o.Call { // the clearest proof, if not the first
 				return e.lacks(i, missing, m.adder)
 			}
 			return e.lacks(i, missing, m.placer)
 		})
-		f.staleness = max(f.staleness, e.pair(i).Call-e.pair(m.placer).Return)
 	}
 	e.compare(i, mark)
 }

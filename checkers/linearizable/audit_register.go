@@ -84,8 +84,8 @@ func (r *registerAudit) read(i int32) {
 		r.note(DirtyRead, i, func() example { return r.dirty(i) })
 	}
 	if newer := r.newer(o.Value, o.Call); newer != absent {
-		f := r.note(StaleRead, i, func() example { return r.older(i, o.Value, r.witnessOf(newer, o.Call), newer) })
-		f.staleness = max(f.staleness, r.pair(i).Call-r.pair(r.values[newer].placer).Return)
+		by := r.pair(i).Call - r.pair(r.values[newer].placer).Return
+		r.noteStale(i, by, func() example { return r.older(i, o.Value, r.witnessOf(newer, o.Call), newer) })
 	}
 	s := r.sessionOf(i)
 	if r.isBefore(o.Value, s.wrote) {

@@ -87,6 +87,7 @@ type candidate struct {
 // findings turns the flaws of all keys into findings, one of each name, and decides the weaker guarantees.
 func (r *run) findings(ctx context.Context) {
 	found, examples, more := map[string]*consistency.Anomaly{}, map[string][]candidate{}, map[string][]candidate{}
+	stalest := map[string]candidate{}
 	for key := range r.results {
 		for _, f := range r.results[key].flaws {
 			a := found[f.name]
@@ -95,6 +96,9 @@ func (r *run) findings(ctx context.Context) {
 				found[f.name] = a
 			}
 			a.Wrong = append(a.Wrong, f.wrong...)
+			if f.staleness > a.Staleness {
+				stalest[f.name] = candidate{key, f.stalest}
+			}
 			a.AtLeast, a.Staleness = a.AtLeast || f.atLeast, max(a.Staleness, f.staleness)
 			for _, e := range f.more {
 				more[f.name] = append(more[f.name], candidate{key, e})
@@ -116,7 +120,7 @@ func (r *run) findings(ctx context.Context) {
 			if c.proven || !refuted(r.spec, c.ops) {
 				r.show(ctx, a, c.key, c.example)
 				if !consistency.CheckOptionsOf(ctx).VerdictOnly {
-					r.addProofs(a, slices.Concat(all, more[name]))
+					r.addProofs(a, slices.Concat(all, more[name]), stalest[name])
 				}
 				r.found = append(r.found, *a)
 				break
@@ -134,13 +138,21 @@ func (r *run) findings(ctx context.Context) {
 }
 
 // addProofs adds the proofs of the wrong operations. Like the example, each must stand a second opinion.
-func (r *run) addProofs(a *consistency.Anomaly, all []candidate) {
+func (r *run) addProofs(a *consistency.Anomaly, all []candidate, worst candidate) {
+	isWorst := func(c candidate) bool { return worst.ops != nil && c.at == worst.at }
 	all = slices.DeleteFunc(all, func(c candidate) bool {
 		_, wrong := slices.BinarySearch(a.Wrong, c.at)
-		return !wrong || c.spare
+		return !wrong || c.spare || isWorst(c)
 	})
-	slices.SortStableFunc(all, func(a, b candidate) int { return a.at - b.at })
-	for _, c := range consistency.Spread(all, consistency.MaxProofs) {
+	byOperation := func(a, b candidate) int { return a.at - b.at }
+	slices.SortStableFunc(all, byOperation)
+	if worst.ops == nil {
+		all = consistency.Spread(all, consistency.MaxProofs)
+	} else {
+		all = append(consistency.Spread(all, consistency.MaxProofs-1), worst)
+		slices.SortStableFunc(all, byOperation)
+	}
+	for _, c := range all {
 		if !c.proven && refuted(r.spec, c.ops) {
 			continue
 		}
@@ -148,6 +160,7 @@ func (r *run) addProofs(a *consistency.Anomaly, all []candidate) {
 			c.ops = r.withRealSums(c.key, c.ops)
 		}
 		p := consistency.Proof{Wrong: c.at, Key: r.keys.keys[c.key], Explanation: c.explanation(), Focus: c.focus()}
+		p.IsWorst = isWorst(c)
 		for _, op := range c.ops {
 			p.Ops = append(p.Ops, op.Recorded.Index)
 		}

@@ -43,8 +43,12 @@ same as for capsize run.`,
 		Example: `  capsize check latest
   capsize check history.edn --independent --report report.html
   capsize check elle/histories/list-append.json`,
-		Args:              takes(1, 1, "needs one history file or run", "latest", "FILE"),
-		RunE:              func(c *cobra.Command, args []string) error { return a.check(c.Context(), args[0], r, o, save) },
+		Args: takes(1, 1, "needs one history file or run", "latest", "FILE"),
+		RunE: func(c *cobra.Command, args []string) error {
+			return withinMemory(c.Context(), r.megabytes, func(ctx context.Context) error {
+				return a.check(ctx, args[0], r, o, save)
+			})
+		},
 		ValidArgsFunction: a.completeRuns(&o),
 	}
 	o.bind(c)

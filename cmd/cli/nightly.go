@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/nightly"
 	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 	"github.com/capsize-dev/capsize/internal/report/seriesreport"
@@ -32,6 +33,7 @@ the log line that sets the runs of each failure apart, and says what was tested.
     accept: {stale read: see issue 12}  # failures that do not fail the night
 
 A nightly plan can also contain any key that is valid in a plan for capsize run.
+Flags such as --runtime and --time-limit override those keys, as they do there.
 If you give no plan, nightly uses capsize.yaml in the current directory. If that
 file does not exist, nightly tests every target that does not need containers.
 
@@ -82,6 +84,7 @@ do, unless the plan accepts them.`
 func (a *app) nightlyCommand() *cobra.Command {
 	var o nightly.Options
 	var require string
+	var flags plans.Plan
 	c := &cobra.Command{
 		Use:   "nightly [PLAN.yaml|TARGET...]",
 		Short: "run a plan with many seeds and report new failures",
@@ -96,7 +99,9 @@ func (a *app) nightlyCommand() *cobra.Command {
 				o.Shard = args[i]
 				args = slices.Delete(args, i, i+1)
 			}
-			return a.nightly(c.Context(), args, require, o)
+			flags.Given = planflags.Given(c.Flags())
+			delete(flags.Given, "require") // it applies only to some tests
+			return a.nightly(c.Context(), args, flags, require, o)
 		},
 	}
 	c.Flags().StringVar(&o.Out, "out", nightdir.Default, "write the reports, the log of runs and the saved runs to `DIR`")
@@ -112,12 +117,16 @@ func (a *app) nightlyCommand() *cobra.Command {
 		`which failures cause exit code 1: "new" for new failures only, or "known" for both new and known failures`)
 	c.Flags().StringVar(&o.PublishedOn, "published-on", "", "`REMOTE/BRANCH` to which you will push the --out directory, such as origin/nights. "+
 		"The commands in the reports then work in any clone")
+	// A variable that is meant for capsize run would rename the tests, and so cut them off from their history.
+	for _, name := range planflags.BindOverrides(c.Flags(), &flags) {
+		ignoreEnvironment(c.Flags(), name)
+	}
 	return c
 }
 
-func (a *app) nightly(ctx context.Context, args []string, require string, o nightly.Options) error {
-	a.Naming = planflags.Naming{} // advice names the keys of plans, because this command has a flag for only one
-	cases, err := a.readCases(ctx, args, require)
+func (a *app) nightly(ctx context.Context, args []string, flags plans.Plan, require string, o nightly.Options) error {
+	a.Naming = planflags.Naming{Typed: flags.Given}
+	cases, err := a.readCases(ctx, args, flags, require)
 	if err != nil {
 		return err
 	}
@@ -141,17 +150,24 @@ func isShard(arg string) bool {
 
 // readCases returns the tests that the arguments name, unless a plan has commands that the user does not trust. require,
 // unless it is "", replaces the requirements of each test that is not about a known bug.
-func (a *app) readCases(ctx context.Context, args []string, require string) ([]nightly.Test, error) {
-	repeated, err := nightly.Read(ctx, a.runner, orOwnPlan(args))
+func (a *app) readCases(ctx context.Context, args []string, flags plans.Plan, require string) ([]nightly.Test, error) {
+	repeated, err := nightly.Read(ctx, a.runner, orOwnPlan(args), flags)
+	inFiles := repeated
+	if err == nil && len(flags.Commands()) > 0 { // what the user has typed needs no trust
+		inFiles, err = nightly.Read(ctx, a.runner, orOwnPlan(args), plans.Plan{})
+	}
 	if err != nil {
 		return nil, err
 	}
+	for _, plan := range inFiles {
+		if err := a.gate.AdmitPlan(plan.Plan, nightly.FileOf(plan)); err != nil {
+			return nil, err
+		}
+	}
+
 	for i, plan := range repeated {
 		if require != "" && plan.Published == nil && !plan.Added {
 			repeated[i].Require = require
-		}
-		if err := a.gate.AdmitPlan(plan.Plan, nightly.FileOf(plan)); err != nil {
-			return nil, err
 		}
 	}
 	return nightly.Tests(ctx, a.runner, repeated)

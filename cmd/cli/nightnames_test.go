@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/nightly"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -33,7 +34,7 @@ func TestReleasedNightlyTestsKeepTheirNamesAndShards(t *testing.T) {
 			}
 			for _, path := range paths {
 				path = filepath.ToSlash(path)
-				cases, err := trustingApp().readCases(t.Context(), []string{path}, "")
+				cases, err := trustingApp().readCases(t.Context(), []string{path}, plans.Plan{}, "")
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -41,8 +41,9 @@ func (a *app) serveCommand() *cobra.Command {
 results) in your browser. You can filter them by verdict, target and fault, and
 see each nightly test's failures, availability and latency over time.
 
-The server listens only on 127.0.0.1, changes nothing, and serves nothing
-outside DIR. It builds missing pages in memory. Press Ctrl-C to stop it.`,
+The server listens only on 127.0.0.1, and responds only to a browser that has
+opened the printed address with its token. It changes nothing, serves nothing
+outside DIR, and builds missing pages in memory. Press Ctrl-C to stop it.`,
 		Example: `  capsize serve
   capsize serve ci-artifacts --port 9000`,
 		Args: takes(0, 1, "takes at most one directory", "results"),
@@ -77,11 +78,15 @@ func (a *app) serve(ctx context.Context, dir string, port int, isPortRequired bo
 		return advice.Error{Err: err, Do: "choose another --port, or 0 for any free one"}
 	}
 
-	address := "http://" + listener.Addr().String() + "/"
-	fmt.Fprintf(a.Stdout, "serving %s at %s (Ctrl-C stops)\n", layout.Printable(dir), address)
-	a.openBrowser(address)
+	access := browse.NewAccess(results)
+	origin := "http://" + listener.Addr().String()
+	fmt.Fprintf(a.Stdout, "serving %s at %s (Ctrl-C stops)\n", layout.Printable(dir), origin+access.Path())
+	a.openBrowser(origin + access.PathForOnce())
 
-	server := &http.Server{Handler: results, ReadHeaderTimeout: 10 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx }}
+	server := &http.Server{
+		Handler: access, ReadHeaderTimeout: 10 * time.Second,
+		BaseContext: func(net.Listener) context.Context { return ctx },
+	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"net/http"
+	"net/http/cookiejar"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -72,8 +73,15 @@ func modificationTimes(t *testing.T, dir string) map[string]time.Time {
 	return times
 }
 
-// startServe returns the address of capsize serve, without a final slash.
-func startServe(t *testing.T, dir string) string {
+// served is a running capsize serve, and a client that it has admitted.
+type served struct {
+	*testing.T
+	origin  string // without a final slash
+	printed string // the address with the token
+	client  *http.Client
+}
+
+func startServe(t *testing.T, dir string) served {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "capsize", "serve", dir, "--port", "0")
 	stdout, err := cmd.StdoutPipe()
@@ -86,16 +94,23 @@ func startServe(t *testing.T, dir string) string {
 	t.Cleanup(func() { _ = cmd.Wait() })
 
 	line, _ := bufio.NewReader(stdout).ReadString('\n')
-	address := regexp.MustCompile(`http://127\.0\.0\.1:\d+`).FindString(line)
-	if address == "" {
+	found := regexp.MustCompile(`(http://127\.0\.0\.1:\d+)(\S+)`).FindStringSubmatch(line)
+	if found == nil {
 		t.Fatalf("serve printed no loopback address: %s", line)
 	}
-	return address
+	if response, err := http.Get(found[1]); err != nil || response.StatusCode != http.StatusForbidden {
+		t.Fatalf("a visitor without the token got %v (%v)", response, err)
+	}
+
+	jar, _ := cookiejar.New(nil) // it fails only for some options
+	s := served{T: t, origin: found[1], printed: found[0], client: &http.Client{Jar: jar}}
+	s.fetch(found[2])
+	return s
 }
 
-func fetch(t *testing.T, address string) string {
+func (t served) fetch(address string) string {
 	t.Helper()
-	response, err := http.Get(address)
+	response, err := t.client.Get(t.origin + address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,10 +123,10 @@ func fetch(t *testing.T, address string) string {
 }
 
 // wholeIndex returns the index once every result has been read.
-func wholeIndex(t *testing.T, address string) string {
+func (t served) wholeIndex() string {
 	t.Helper()
 	for {
-		if index := fetch(t, address); !strings.Contains(index, "is incomplete") {
+		if index := t.fetch("/"); !strings.Contains(index, "is incomplete") {
 			return index
 		}
 	}
@@ -121,12 +136,12 @@ func TestServeBuildsEveryPageAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	dir := resultsWithoutPages(t)
 	before := modificationTimes(t, dir)
-	address := startServe(t, dir)
+	site := startServe(t, dir)
 
 	kinds := map[string]int{}
-	for _, link := range regexp.MustCompile(`<td><a href="(/files/[^"]*/(\w+)\.html[^"]*)"`).FindAllStringSubmatch(wholeIndex(t, address), -1) {
+	for _, link := range regexp.MustCompile(`<td><a href="(/files/[^"]*/(\w+)\.html[^"]*)"`).FindAllStringSubmatch(site.wholeIndex(), -1) {
 		kinds[link[2]]++
-		if page := fetch(t, address+strings.ReplaceAll(link[1], "&#43;", "+")); !strings.Contains(page, "<h1") {
+		if page := site.fetch(strings.ReplaceAll(link[1], "&#43;", "+")); !strings.Contains(page, "<h1") {
 			t.Errorf("%s is not a page:\n%s", link[1], page)
 		}
 	}
@@ -155,8 +170,8 @@ func TestLsAndLatestFailedSeeTheRunsOfNights(t *testing.T) {
 func TestServeInABrowser(t *testing.T) {
 	ctx, cancel := context.WithTimeout(browsertest.Start(t), 2*time.Minute)
 	defer cancel()
-	address := startServe(t, resultsWithoutPages(t))
-	wholeIndex(t, address)
+	site := startServe(t, resultsWithoutPages(t))
+	site.wholeIndex()
 
 	must := func(_ any, err error) {
 		t.Helper()
@@ -192,13 +207,13 @@ func TestServeInABrowser(t *testing.T) {
 	}
 	shows := func(text string) string { return `document.body.innerText.includes("` + text + `")` }
 
-	must(nil, chromedp.Do(ctx, chromedp.Navigate(address)))
+	must(nil, chromedp.Do(ctx, chromedp.Navigate(site.printed)))
 	act("", shows("Nightly runs")+" && "+shows("Comparisons")+" && "+shows("✓ valid"))
 	act(`const f = document.forms[0]; f.verdict.value = "violation"; f.target.value = "lww"; f.fault.value = "partition"; f.querySelector("button").click()`,
 		`location.search && `+shows("✗ violation")+" && !"+shows("✓ valid")+" && !"+shows("Comparisons"))
 	act(`document.querySelector("a[href$='report.html']").click()`, shows("Responses by client")+" && "+shows("Copy")) // a script adds the button
 
-	must(nil, chromedp.Do(ctx, chromedp.Navigate(address+"/trends")))
+	must(nil, chromedp.Do(ctx, chromedp.Navigate(site.origin+"/trends")))
 	act("", `document.querySelectorAll("svg").length == 3 && document.querySelectorAll("svg a").length == 6`)
 	act(`document.querySelector("svg a").dispatchEvent(new MouseEvent("click"))`, `location.search.includes("night=") && `+shows("lww"))
 

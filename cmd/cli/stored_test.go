@@ -271,7 +271,7 @@ func TestStoredNights(t *testing.T) {
 			}
 		}
 
-		cases, err := a.readCases(t.Context(), []string{filepath.Join(dir, "plan.yaml")}, "")
+		cases, err := a.readCases(t.Context(), []string{filepath.Join(dir, "plan.yaml")}, plans.Plan{}, "")
 		history, e := nights.Read(filepath.Join(dir, nightdir.HistoryFile))
 		if err != nil || e != nil || len(history) == 0 {
 			t.Fatal(err, e, len(history))
@@ -304,7 +304,7 @@ func TestStoredPlans(t *testing.T) {
 	}
 
 	for _, path := range paths {
-		if cases, err := a.readCases(t.Context(), []string{path}, ""); err != nil || len(cases) == 0 {
+		if cases, err := a.readCases(t.Context(), []string{path}, plans.Plan{}, ""); err != nil || len(cases) == 0 {
 			t.Errorf("nightly: %d tests, %v", len(cases), err)
 		}
 		text, err := os.ReadFile(path)

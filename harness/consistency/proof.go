@@ -1,6 +1,9 @@
 package consistency
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // Proof shows why one operation was wrong. Operations are named by their Index in the history.
 type Proof struct {
@@ -9,6 +12,8 @@ type Proof struct {
 	Key         string `json:"key,omitempty"`
 	Explanation string `json:"explanation"`
 	Focus       Focus  `json:"focus,omitzero"`
+	// IsWorst marks the operation whose figure the finding's summary quotes, such as the stalest read.
+	IsWorst bool `json:"worst,omitempty"`
 }
 
 // Focus is the part of a counterexample that its explanation is about. A checker may leave it empty: reports then quote
@@ -58,4 +63,14 @@ type Phrase struct {
 	IfFalse string `json:"if_false,omitempty"`
 	// IfValue replaces Text if the operation returned anything but nil, false or true.
 	IfValue string `json:"if_value,omitempty"`
+}
+
+// SpreadProofs is [Spread] for proofs in the order of their operations. It keeps the worst one.
+func SpreadProofs(all []Proof, most int) []Proof {
+	some := Spread(all, most)
+	isWorst := func(p Proof) bool { return p.IsWorst }
+	if worst := slices.IndexFunc(all, isWorst); worst >= 0 && most > 0 && !slices.ContainsFunc(some, isWorst) {
+		some[worst*most/len(all)] = all[worst]
+	}
+	return some
 }

@@ -37,12 +37,16 @@ type many struct {
 	bugs      []bugEntry
 	hasRoles  bool // then the faults are checked when a plan is resolved, because they may name roles
 	common    Plan // the other keys, which are those of a plan for one run
+	flags     Plan // they override all of these, except in the tests of published bugs
 }
 
 // ReadMany reads plans for many runs. Without any, there is one for each target that needs no containers.
-func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
+func (c Parts) ReadMany(paths []string) ([]Repeated, error) { return c.ReadManyUnder(Plan{}, paths) }
+
+// ReadManyUnder is [Parts.ReadMany] with keys that override those of the files, as flags do.
+func (c Parts) ReadManyUnder(flags Plan, paths []string) ([]Repeated, error) {
 	if len(paths) == 0 {
-		var m many
+		m := many{flags: flags}
 		for _, t := range c.Targets {
 			if Runtimes(t)[0] == harness.LocalRuntime {
 				m.targets = append(m.targets, t.Name())
@@ -63,6 +67,7 @@ func (c Parts) ReadMany(paths []string) ([]Repeated, error) {
 			return nil, err
 		}
 		m.common.Snapshot = snapshot
+		m.flags = flags
 		if slices.Contains(m.common.Compose, path) {
 			snapshot.Add(path, text)
 		}
@@ -183,6 +188,13 @@ func (c Parts) combine(m many) []Repeated {
 		return testsOfBugs(m.bugs, m.common)
 	}
 
+	if m.flags.Workload != "" {
+		m.workloads = nil
+	}
+	if m.flags.saysFaults() {
+		m.faults = nil
+	}
+
 	var all []Repeated
 	for _, target := range orRecommended(m.targets) {
 		first := len(all)
@@ -190,7 +202,7 @@ func (c Parts) combine(m many) []Repeated {
 			for _, faults := range orRecommended(m.faults) {
 				for _, setting := range orRecommended(m.settings) {
 					p := setting.Under(Plan{Target: target, Workload: workload, Nemesis: faults}).Under(m.common)
-					all = append(all, c.searching(p)...)
+					all = append(all, c.searching(m.flags.Under(p))...)
 				}
 			}
 		}
@@ -236,12 +248,12 @@ func (c Parts) searching(p Plan) []Repeated {
 
 // Broadest returns the widest search for a target with a full name. A real server is simulated if it can be and canSimulate, which is
 // called only then, says that this machine can do so. Otherwise the search runs in the target's usual runtime.
-func (c Parts) Broadest(name string, canSimulate func() bool) ([]Repeated, error) {
+func (c Parts) Broadest(name string, flags Plan, canSimulate func() bool) ([]Repeated, error) {
 	target, err := c.Target(name)
 	if err != nil {
 		return nil, err
 	}
-	m := many{targets: []string{target.Name()}}
+	m := many{targets: []string{target.Name()}, flags: flags}
 	if _, isServer := target.(harness.Builder); !isServer {
 		return c.combine(m), nil
 	}
@@ -249,8 +261,11 @@ func (c Parts) Broadest(name string, canSimulate func() bool) ([]Repeated, error
 	recommended := Plan{Target: target.Name(), Seed: new(uint64(1))}
 	swarm := recommended
 	swarm.Nemesis = nemesis.SwarmName
-	if slices.Contains(Runtimes(target), harness.VirtualRuntime) && canSimulate() {
+	recommended, swarm = flags.Under(recommended), flags.Under(swarm)
+	if swarm.Runtime == "" && slices.Contains(Runtimes(target), harness.VirtualRuntime) && canSimulate() {
 		swarm.Runtime = harness.VirtualRuntime
+	}
+	if swarm.Runtime == harness.VirtualRuntime || flags.saysFaults() {
 		return []Repeated{{Plan: swarm}}, nil
 	}
 	// Real time allows few runs, so some go to the faults that are known to matter for the target.

@@ -91,8 +91,9 @@ func FileOf(plan plans.Repeated) string {
 	return plan.File
 }
 
-// Read returns the plans in files, and the broadest search of each argument that names a target. It executes no command of a plan.
-func Read(ctx context.Context, r *runner.Runner, args []string) ([]plans.Repeated, error) {
+// Read returns the plans in files, and the broadest search of each argument that names a target. The keys
+// of flags override theirs. It executes no command of a plan.
+func Read(ctx context.Context, r *runner.Runner, args []string, flags plans.Plan) ([]plans.Repeated, error) {
 	var files []string
 	var searches []plans.Repeated
 	for _, arg := range args {
@@ -100,7 +101,7 @@ func Read(ctx context.Context, r *runner.Runner, args []string) ([]plans.Repeate
 			files = append(files, arg)
 			continue
 		}
-		search, err := r.Parts.Broadest(arg, func() bool { return canSimulate(ctx, r, arg) })
+		search, err := r.Parts.Broadest(arg, flags, func() bool { return canSimulate(ctx, r, arg) })
 		switch {
 		case err == nil:
 			searches = append(searches, search...)
@@ -113,7 +114,7 @@ func Read(ctx context.Context, r *runner.Runner, args []string) ([]plans.Repeate
 	if len(files) == 0 && len(args) > 0 {
 		return searches, nil
 	}
-	fromFiles, err := r.Parts.ReadMany(files)
+	fromFiles, err := r.Parts.ReadManyUnder(flags, files)
 	return append(fromFiles, searches...), err
 }
 

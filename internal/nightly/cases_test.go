@@ -58,7 +58,7 @@ func TestNightlyTakesNamesOfTargets(t *testing.T) {
 func TestTheBroadestSearchVariesInEveryRuntime(t *testing.T) {
 	r := runnertest.New(t)
 	for _, canSimulate := range []bool{true, false} {
-		search, err := r.Parts.Broadest("etcd", func() bool { return canSimulate })
+		search, err := r.Parts.Broadest("etcd", plans.Plan{}, func() bool { return canSimulate })
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -336,7 +336,7 @@ func TestShardsOfASwarmNeverRepeatASeed(t *testing.T) {
 }
 
 func readTests(t *testing.T, r *runner.Runner, args []string) ([]Test, error) {
-	repeated, err := Read(t.Context(), r, args)
+	repeated, err := Read(t.Context(), r, args, plans.Plan{})
 	if err != nil {
 		return nil, err
 	}

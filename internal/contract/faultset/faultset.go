@@ -79,6 +79,22 @@ func Needed(failed, others []Set) Condition {
 	return Either(kinds)
 }
 
+// NeededUnder is [Needed] for a test with a plan of the nemesis. The user of a swarm or of the standard faults has
+// chosen no fault, and each run has many. One of those is needed only if the runs without it show that.
+func NeededUnder(nemesis string, failed, others []Set) Condition {
+	if nemesis != faultname.Swarm && nemesis != faultname.Standard {
+		return Needed(failed, others)
+	}
+	needed := slices.DeleteFunc(slices.Clone(failed[0]), func(fault string) bool {
+		own := rateOf(fault, failed)
+		return own.Hits < own.Runs || own.ChanceAgainst(rateOf(fault, others)) >= Significance
+	})
+	if len(needed) == 0 {
+		return nil
+	}
+	return Condition{needed}
+}
+
 func rateOf(fault string, runs []Set) (rate stats.Rate) {
 	for _, s := range runs {
 		rate.Add(slices.Contains(s, fault))

@@ -32,3 +32,14 @@ func TestInvalidFaultsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestASwarmNeedsOnlyTheFaultsThatItsRunsSingleOut(t *testing.T) {
+	once := []Set{Of("kill:one", "pause:one", "unplug:one")}
+	if got := NeededUnder("swarm", once, nil).Offered(); got != "" {
+		t.Errorf("one run needs %q", got)
+	}
+	failed, passed := slices.Repeat(once, 10), slices.Repeat([]Set{Of("kill:one", "pause:one")}, 10)
+	if got := NeededUnder("swarm", failed, passed).Offered(); got != "unplug:one" {
+		t.Errorf("ten runs need %q", got)
+	}
+}

@@ -18,7 +18,18 @@ import (
 
 // Describe returns the message and the place of a crash, as in "panic: index out of range [N], in wal.(*WAL).Cut". excerpt is what the
 // process wrote about it, and ending says how the process ended, as in "exit code 1".
-func Describe(excerpt, ending string) string {
+func Describe(excerpt, ending string) string { return WithoutPrefixes(describe(excerpt, ending)) }
+
+// maskedPrefix matches what masking leaves of the time, the thread and the source line before a logger's message. One
+// N alone may be a part of the message.
+var maskedPrefix = regexp.MustCompile(`(^|; )(?:[\[(]?N[\]):,]* +(?:[-|] +)?){2,}`)
+
+// WithoutPrefixes removes the remains of loggers' prefixes from a description, which earlier releases kept.
+func WithoutPrefixes(description string) string {
+	return maskedPrefix.ReplaceAllString(description, "$1")
+}
+
+func describe(excerpt, ending string) string {
 	lines := linesOf(excerpt)
 	if failure := failureIn(lines); failure.message != "" {
 		return failure.String()

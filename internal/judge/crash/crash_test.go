@@ -55,7 +55,7 @@ func TestDescribe(t *testing.T) {
 			excerpt: "2026-12-31 12:00:00 0 [ERROR] Can't init tc log\n2026-12-31 12:00:00 0 [ERROR] Aborting", ending: "exit code 1",
 			want: "Can't init tc log",
 		},
-		"a date and a directory": {excerpt: "Thu Dec 31 cannot open /tmp/run-a/data/log", ending: "exit code 1", want: "N N N cannot open log"},
+		"a date and a directory": {excerpt: "Thu Dec 31 cannot open /tmp/run-a/data/log", ending: "exit code 1", want: "cannot open log"},
 		"a shortened line":       {excerpt: `{"level":"fatal","ts":"1","msg":"failed to read WAL","stacktrace":"go.et…`, want: "failed to read WAL"},
 		"a signal":               {excerpt: "served request 12", ending: "worker died of SIGSEGV", want: "worker died of SIGSEGV"},
 		"no log":                 {ending: "exit code 3", want: "exit code 3"},
@@ -63,7 +63,7 @@ func TestDescribe(t *testing.T) {
 		if got := Describe(c.excerpt, c.ending); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
-		if got := DescribeAsBefore(c.excerpt, c.ending); got != c.want {
+		if got := DescribeAsBefore(c.excerpt, c.ending); WithoutPrefixes(got) != c.want {
 			t.Errorf("%s: it was %q before, want %q", name, got, c.want)
 		}
 	}

@@ -192,6 +192,7 @@ func longer(a, b record.Recovery) record.Recovery {
 func ClientTime(h history.History, info record.RunInfo, wrong map[int]bool) iter.Seq[record.Span] {
 	end := LoadEnd(h, info)
 	limits := requestPatience(h, info)
+	lulls := Lulls(h, info)
 	return func(yield func(record.Span) bool) {
 		next := make(map[int]time.Duration) // when the next call of a client begins
 		for i := range slices.Backward(h.Pairs) {
@@ -207,6 +208,7 @@ func ClientTime(h history.History, info record.RunInfo, wrong map[int]bool) iter
 			if begins, ok := next[client]; ok {
 				all.To = begins
 			}
+			all.To = untilLull(lulls, p.Call, all.To)
 			next[client] = p.Call
 			if p.RateLimited {
 				continue

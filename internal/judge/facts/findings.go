@@ -31,7 +31,8 @@ func FindingOf(a consistency.Anomaly, check record.Check, strikes []history.Stri
 
 func keptProofs(all []consistency.Proof) []consistency.Proof {
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b consistency.Proof) int { return a.Wrong - b.Wrong })
-	return consistency.Spread(slices.CompactFunc(all, func(a, b consistency.Proof) bool { return a.Wrong == b.Wrong }), consistency.MaxProofs)
+	all = slices.CompactFunc(all, func(a, b consistency.Proof) bool { return a.Wrong == b.Wrong })
+	return consistency.SpreadProofs(all, consistency.MaxProofs)
 }
 
 // WrongOps returns the Index of each operation that a finding proves wrong.

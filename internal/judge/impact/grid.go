@@ -95,6 +95,7 @@ type Cell struct {
 	To      time.Duration `json:"to_ns"`
 	// Sent leaves out the requests that were rate limited, and those that were sent too shortly before To.
 	Sent     int           `json:"sent"`
+	Late     int           `json:"late,omitempty"` // those that were sent too shortly before To
 	Served   int           `json:"served"`
 	Limited  int           `json:"rate_limited,omitempty"`
 	Median   time.Duration `json:"median_ns,omitempty"` // the latency of the responses with the Outcome

@@ -199,6 +199,7 @@ func (c *column) during(p period) Cell {
 	served := groups[Served]
 	unserved := len(groups[Hung]) + len(groups[Failed]) + len(groups[Pending])
 	cell := Cell{From: p.from, To: p.to, Sent: len(served) + unserved, Served: len(served), Limited: len(groups[Limited])}
+	cell.Late = len(groups[TooFew])
 
 	failsMore := fraction{unserved, cell.Sent}.exceeds(c.usual.failures())
 	isServed := isMostlyServed(cell.Served, cell.Sent)

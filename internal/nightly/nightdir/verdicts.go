@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/store"
@@ -19,12 +20,16 @@ type Verdict struct {
 	Shard    string `json:"shard,omitempty"`
 	// LostData is set if a run lost acknowledged writes without failing the night.
 	LostData bool `json:"lost_data,omitempty"`
+	// Spent is the night's time. Earlier releases did not store it.
+	Spent time.Duration `json:"spent_ns,omitempty"`
 }
 
 // VerdictOf returns the verdict that [nights.Judge] has reached.
 func VerdictOf(n nights.Night) Verdict {
 	lostData := slices.ContainsFunc(n.Allowed, nights.Failure.LosesData)
-	return Verdict{Exit: n.Exit, Headline: n.Headline, Finished: n.Finished, Shard: n.Shard, LostData: lostData}
+	return Verdict{
+		Exit: n.Exit, Headline: n.Headline, Finished: n.Finished, Shard: n.Shard, LostData: lostData, Spent: n.Spent,
+	}
 }
 
 // Verdicts has verdicts by the names of their nights.

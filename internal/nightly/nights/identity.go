@@ -21,7 +21,15 @@ import (
 type Identity string
 
 // IdentityOf returns the identity of a finding.
-func IdentityOf(f harness.Finding) Identity { return identityOf(f.Name, f.Crash) }
+func IdentityOf(f harness.Finding) Identity { return identityOf(f.Name, f.Crash).withoutPrefixes() }
+
+// withoutPrefixes brings the identity of a crash that an earlier release has stored or proposed to today's form.
+func (id Identity) withoutPrefixes() Identity {
+	if detail := crash.WithoutPrefixes(id.Detail()); detail != id.Detail() {
+		return identityOf(id.Kind(), detail)
+	}
+	return id
+}
 
 // identityOf adds the detail that tells outcomes of one kind apart, if there is one.
 func identityOf(kind, detail string) Identity {
@@ -55,7 +63,9 @@ func (id Identity) split() (kind, detail string) {
 func (id Identity) Describes(f harness.Finding) bool { return id.describes(observationOf(f)) }
 
 func (id Identity) describes(o Observation) bool {
-	wasItsName := o.Formerly != "" && id == o.Formerly || crash.Supersedes(string(o.Identity), string(id))
+	wasItsName := o.Formerly != "" && id == o.Formerly
+	id = id.withoutPrefixes()
+	wasItsName = wasItsName || crash.Supersedes(string(o.Identity), string(id))
 	return wasItsName || crash.Matches(string(id), string(o.Identity))
 }
 

@@ -45,7 +45,7 @@ func TestFindingsThatRestOnTheSameOperationsAreOneFailure(t *testing.T) {
 		proved("stale read", []int{10, 1}, []int{12, 5}), // the loss explains only one
 		proved("stale read", []int{12, 90}),              // it shares an operation that is not wrong
 	} {
-		wantLast(t, State{}, exitcode.Violation, "First seen in db: stale read.", first, second, nightWith(3, 1, loss, independent))
+		wantLast(t, State{}, exitcode.Violation, "First seen in db: stale read.", first, nightWith(3, 1, loss, independent))
 	}
 	wantLast(t, accepting("stale read"), exitcode.Violation, lostIsNew, nightWith(1, 1, stale), second)
 }
@@ -99,4 +99,25 @@ func TestAnUpgradeKeepsCrashesAndSymptomsKnown(t *testing.T) {
 	another := nightWith(3, 1, slices.Insert(findings, 0, crash("two leaders", "INFO closing"))...)
 	wantLast(t, State{}, exitcode.Violation, "First seen in db: crash.", old, first, another)
 	wantLast(t, accepting("crash (INFO closing)"), exitcode.Valid, oneKnown, nightWith(1, 1, empty))
+}
+
+func TestAListedSymptomIsNotNewWhenItComesAlone(t *testing.T) {
+	first := nightWith(1, 1, proved(lost, []int{1}), proved("stale read", []int{2, 1}))
+	alone := nightWith(2, 1, proved("stale read", []int{2}))
+	wantLast(t, State{}, exitcode.Valid, oneKnown, first, alone)
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: stale read.", nightWith(1, 1, proved(lost, []int{1})), alone)
+}
+
+func TestAnIdentityHasNoRemainsOfAPrefix(t *testing.T) {
+	const stored, today = "N N N Unsupported volume N version N", "Unsupported volume N version N"
+	crash := harness.Finding{Name: "crash", Crash: stored}
+	if got := IdentityOf(crash); got.Detail() != today {
+		t.Errorf("the identity is %s", got)
+	}
+	wantLast(t, accepting("crash ("+stored+")"), exitcode.Valid, oneKnown, nightWith(1, 1, crash))
+
+	old := Run{Format: runFormat, Observed: &[]Observation{{Identity: identityOf("crash", stored), Anomaly: "crash"}}}
+	if old.Migrate(); old.Observations()[0].Identity.Detail() != today {
+		t.Errorf("a stored line has %+v", old.Observations())
+	}
 }

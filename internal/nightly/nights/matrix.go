@@ -46,6 +46,7 @@ func (n *Night) matrix(runs []Run) {
 		faults  string
 	}
 	tallies := map[place]map[string]*Tally{} // by night
+	firstNights := map[outcomeKey]string{}
 	for _, r := range runs {
 		if r.Bug != "" || r.Refused {
 			continue
@@ -57,7 +58,11 @@ func (n *Night) matrix(runs []Run) {
 		if tallies[at][r.Night] == nil {
 			tallies[at][r.Night] = &Tally{}
 		}
-		tallies[at][r.Night].add(r, n.standingOf(&r, outcomes))
+		standing := n.standingOf(&r, outcomes)
+		if n.wasFirstSeen(&r, firstNights) && r.Night != n.Name {
+			standing = unexpected
+		}
+		tallies[at][r.Night].add(r, standing)
 		if len(n.Nights) == 0 || n.Nights[len(n.Nights)-1] != r.Night {
 			n.Nights = append(n.Nights, r.Night)
 		}
@@ -97,6 +102,21 @@ func (n *Night) matrix(runs []Run) {
 			row.Cells = append(row.Cells, cells)
 		}
 	}
+}
+
+// wasFirstSeen reports whether a run has a failure that no earlier night had listed, and that no plan accepts. It must
+// see all runs in the order of their nights, and notes the first night of each outcome.
+func (n *Night) wasFirstSeen(r *Run, firstNights map[outcomeKey]string) (isFirst bool) {
+	if !r.Failed() {
+		return false
+	}
+	for _, o := range r.Observations() {
+		key := outcomeKey{r.Target, o.Identity}
+		firstNights[key] = cmp.Or(firstNights[key], r.Night)
+		_, isAccepted := n.Accepted[r.Target].entryFor(r, o)
+		isFirst = isFirst || firstNights[key] == r.Night && !o.isSymptom() && !isAccepted
+	}
+	return isFirst
 }
 
 func (t *Tally) add(r Run, s standing) {

@@ -29,6 +29,7 @@ var runMigrations = []func(*Run){
 	deriveInjected,
 	deriveObservations,
 	respellRun,
+	dropPrefixesOfCrashes,
 }
 
 var nightMigrations = []func(*StoredNight){
@@ -52,6 +53,13 @@ func dropPrefixOfReason(r *Run) {
 		prefix = "refused: "
 	}
 	r.What = strings.TrimPrefix(r.What, prefix)
+}
+
+func dropPrefixesOfCrashes(r *Run) {
+	for i, o := range r.Observations() {
+		(*r.Observed)[i].Identity = o.Identity.withoutPrefixes()
+		(*r.Observed)[i].SymptomOf = o.SymptomOf.withoutPrefixes()
+	}
 }
 
 func nameFormat(r *Run) {

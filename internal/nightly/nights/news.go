@@ -3,6 +3,7 @@ package nights
 import (
 	"slices"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultset"
 )
 
@@ -11,6 +12,10 @@ func (c *comparison) unexplained(key outcomeKey, fresh, reported []*Run) (news [
 	e := c.known.episodes[scope{key, ""}]
 	if e == nil || e.isInherited && len(reported) == 0 { // only a supplement had it, or an earlier release under another name
 		return nil
+	}
+
+	if len(reported) == 0 { // whether one run shows an anomaly alone or behind a worse one is a matter of chance
+		reported = c.reportedAsSymptom(key)
 	}
 
 	// What a plan accepts under some faults must not become known under others.
@@ -36,6 +41,22 @@ func (c *comparison) unexplained(key outcomeKey, fresh, reported []*Run) (news [
 	return news
 }
 
+// reportedAsSymptom returns the runs in which earlier nights have listed an anomaly as a symptom of a failure that is
+// still known.
+func (c *comparison) reportedAsSymptom(key outcomeKey) (runs []*Run) {
+	isListed := func(o Observation) bool {
+		// An outage while a node stays down says nothing about one without that cause.
+		isAboutData := o.Guarantee != harness.Recovers
+		return o.Identity == key.identity && isAboutData && c.known.episodes[scope{outcomeKey{key.target, o.SymptomOf}, ""}] != nil
+	}
+	for i := range c.before {
+		if r := &c.before[i]; r.Target == key.target && !c.isFresh(r) && slices.ContainsFunc(r.Observations(), isListed) {
+			runs = append(runs, r)
+		}
+	}
+	return runs
+}
+
 // entryFor returns the entry of a plan that accepts an outcome of a run.
 func (c *comparison) entryFor(r *Run, id Identity) (e entry, isAccepted bool) {
 	o, _ := r.observation(id)
@@ -55,7 +76,7 @@ func (c *comparison) needsOf(failed, more []*Run) faultset.Condition {
 	for cell := range cellsOf(failed) {
 		own, _ := partition(failed, func(r *Run) bool { return r.Cell == cell })
 		alike, _ := partition(others, func(r *Run) bool { return r.Cell == cell || r.Faults == own[0].Faults })
-		all = append(all, faultset.Needed(faultSets(own), faultSets(alike)))
+		all = append(all, faultset.NeededUnder(own[0].Faults, faultSets(own), faultSets(alike)))
 	}
 	return faultset.Either(all...)
 }

@@ -40,6 +40,9 @@ func Shorten(history []Run, tonight string) []Run {
 		if i, known := at[alike]; known {
 			kept[i].Runs = kept[i].count() + r.count()
 			kept[i].Seed = max(kept[i].Seed, r.Seed)
+			kept[i].Operations += r.Operations
+			kept[i].Strikes += r.Strikes
+			kept[i].Took += r.Took
 			kept[i].Available = kept[i].Available.With(r.Available)
 			kept[i].P99 = kept[i].P99.With(r.P99)
 			continue

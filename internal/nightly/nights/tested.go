@@ -33,13 +33,15 @@ func testedIn(tonight []Run) []Tested {
 		repeats, fresh := partition(runs, func(r *Run) bool { return r.Repeat })
 		recurred, _ := partition(repeats, (*Run).Failed)
 		failed, _ := partition(fresh, (*Run).Failed)
-		t := Tested{
-			Target: target, Runs: len(fresh), Failed: len(failed), Kinds: countFaults(fresh), Repeats: len(repeats), Recurred: len(recurred),
-			Bound: stats.Rate{Hits: len(failed), Runs: len(fresh)}.UpperBound(),
-		}
+		t := Tested{Target: target, Failed: len(failed), Repeats: len(repeats), Recurred: len(recurred)}
 		for _, r := range fresh {
+			t.Runs += r.count()
 			t.Operations += r.Operations
 			t.Strikes += r.Strikes
+		}
+		t.Bound = stats.Rate{Hits: t.Failed, Runs: t.Runs}.UpperBound()
+		if t.Runs == len(fresh) { // a line that stands for several runs has the faults of only one
+			t.Kinds = countFaults(fresh)
 		}
 		all = append(all, t)
 	}

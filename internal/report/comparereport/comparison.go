@@ -126,10 +126,13 @@ type configuredSetting struct {
 
 func (c *Comparison) configuredSettings() (all []configuredSetting) {
 	for _, t := range c.bestSettings(func(t *Compared) bool { return t.assessed.Verdict.IsKept() }) {
-		all = append(all, configuredSetting{
+		setting := configuredSetting{
 			Target: layout.TargetName(t.Target), IsRecommended: t.isRecommended(), Footnotes: t.footnotes,
 			Bugs: bugRows(t.dataBugs()), Configuration: t.configuration(), HasDefaults: t.Product != "" && len(t.Overrides) == 0,
-		})
+		}
+		if setting.IsRecommended || setting.HasDefaults || len(setting.Bugs)+len(setting.Configuration) > 0 {
+			all = append(all, setting)
+		}
 	}
 	return all
 }

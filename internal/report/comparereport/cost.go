@@ -49,7 +49,7 @@ func (c *Compared) sumUpCost(runs []runreport.Measurement) {
 	for _, m := range runs {
 		writes = append(writes, m.Writes.P99)
 		reads = append(reads, m.Reads.P99)
-		if gap, isKnown := runreport.LongestOutage(m.Faults, runreport.WriteGap); isKnown {
+		if gap, isKnown := runreport.LongestWriteGap(m.Faults); isKnown {
 			gaps = append(gaps, gap)
 		}
 		if m.Recovery != (record.Recovery{}) {

@@ -59,7 +59,8 @@ func LeaderBandOf(in Input) *LeaderBand {
 		total += len(periods[node])
 	}
 
-	band := &LeaderBand{End: layout.Coordinate(end)}
+	axis := AxisOf(in)
+	band := &LeaderBand{End: layout.Coordinate(axis.Length())}
 	var drawn []period
 	for _, node := range shown {
 		own := periods[node]
@@ -69,7 +70,7 @@ func LeaderBandOf(in Input) *LeaderBand {
 		}
 		lane := leaderLane{Node: layout.Clean(node, 20)}
 		for _, p := range own {
-			lane.Bars = append(lane.Bars, p.bar(end))
+			lane.Bars = append(lane.Bars, p.bar(axis))
 		}
 		band.Lanes = append(band.Lanes, lane)
 		drawn = append(drawn, own...)
@@ -167,8 +168,9 @@ func combineShort(periods []period, cellMS float64) []period {
 	return combined
 }
 
-func (p period) bar(end float64) leaderBar {
-	bar := leaderBar{From: layout.Coordinate(max(p.From, 0)), To: layout.Coordinate(min(p.To, end)), Partial: p.partial}
+func (p period) bar(axis Axis) leaderBar {
+	from, to := axis.At(max(p.From, 0)), axis.At(min(p.To, axis.loadEnd))
+	bar := leaderBar{From: layout.Coordinate(from), To: layout.Coordinate(to), Partial: p.partial}
 	node := layout.Clean(p.Node, 20)
 	when := " from " + layout.TimeAt(p.From)
 	if !math.IsInf(p.To, 1) {

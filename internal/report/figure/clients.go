@@ -74,7 +74,8 @@ func ClientsPictureOf(in Input, first ...string) *ClientsPicture {
 		return nil
 	}
 	p := &ClientsPicture{Backends: len(in.Info.ServingNodes()) < len(in.Info.Nodes)}
-	end, nodes := LoadLength(in), map[int]string{}
+	axis, nodes := AxisOf(in), map[int]string{}
+	position := func(t time.Duration) time.Duration { return layout.Duration(axis.At(layout.Milliseconds(t))) }
 	cells := map[int]*[clientCells][clientPaths]time.Duration{}
 	for s := range in.Results.ClientTime(in.History, in.Info) {
 		client := s.Call.Process % in.Info.Concurrency
@@ -82,7 +83,8 @@ func ClientsPictureOf(in Input, first ...string) *ClientsPicture {
 			cells[client] = new([clientCells][clientPaths]time.Duration)
 		}
 		nodes[client] = s.Call.Node
-		spread(cells[client], s, end)
+		s.From, s.To = position(s.From), position(s.To)
+		spread(cells[client], s, layout.Duration(axis.Length()))
 	}
 	if len(cells) == 0 {
 		return nil
@@ -114,13 +116,13 @@ func ClientsPictureOf(in Input, first ...string) *ClientsPicture {
 		if length := len(layout.Clean(node, 20)); length > shortName {
 			p.NameWidth = max(p.NameWidth, length)
 		}
-		p.frame(in, node, top, end)
+		p.frame(in, node, top, axis)
 		p.Height += nodeGap
 	}
 	for i := range paths {
 		p.Paths[i] = paths[i].String()
 	}
-	p.Ticks = ticksOf(layout.Milliseconds(end))
+	p.Ticks = axis.ticks()
 	return p
 }
 
@@ -194,12 +196,12 @@ func DrawRuns(paths []strings.Builder, cells, y, height int, kind func(x int) in
 
 // frame draws a rectangle around the clients of a node for each fault that hit it, or that hit a node without clients, on which
 // any client may depend.
-func (p *ClientsPicture) frame(in Input, node string, top int, end time.Duration) {
-	scale := clientCells / layout.Milliseconds(end)
+func (p *ClientsPicture) frame(in Input, node string, top int, axis Axis) {
 	for _, f := range InjectedFaults(in.Results.Faults) {
 		hit := slices.ContainsFunc(f.Nodes, func(n string) bool { return n == node || !in.Info.Roles.Serves(n) })
-		if to := HealTime(f, layout.Milliseconds(end)); f.StartMS < to && hit {
-			p.Faults = append(p.Faults, Rectangle{layout.Coordinate(f.StartMS * scale), fmt.Sprint(top - 1), layout.Coordinate((to - f.StartMS) * scale),
+		from, to := clientCells*axis.Fraction(f.StartMS), clientCells*axis.Fraction(HealTime(f, axis.loadEnd))
+		if from < to && hit {
+			p.Faults = append(p.Faults, Rectangle{layout.Coordinate(from), fmt.Sprint(top - 1), layout.Coordinate(to - from),
 				fmt.Sprint(p.Height - top + 1), len(f.OneWay) > 0})
 		}
 	}
@@ -211,16 +213,6 @@ func HealTime(f record.FaultResult, end float64) float64 {
 		return end
 	}
 	return min(end, *f.EndMS)
-}
-
-// ticksOf places the times on an axis.
-func ticksOf(end float64) []placed {
-	var ticks []placed
-	step := layout.RoundStep(end / 6)
-	for at := 0.0; at < end*0.92; at += step {
-		ticks = append(ticks, placed{layout.Coordinate(100 * at / end), layout.Coordinate(at/1000) + " s"})
-	}
-	return ticks
 }
 
 // MarkedOp returns the operation that has no place in any legal order of the others.
@@ -239,13 +231,14 @@ type Heatmap struct {
 	Labels    []placed
 	Ticks     []placed
 	Low, High float64 // of the scale, in milliseconds
+	Note      string  // see [Axis.Note]
 }
 
 const heatColumns, heatRows = 150, 26
 
 // HeatmapOf returns the chart of latency over time, or nil if the history has no latencies.
 func HeatmapOf(in Input) *Heatmap {
-	end := layout.Milliseconds(LoadLength(in))
+	axis := AxisOf(in)
 	low, high := latencyRange(in.History)
 	if high == 0 || !HasLatencies(in.History) {
 		return nil
@@ -254,11 +247,11 @@ func HeatmapOf(in Input) *Heatmap {
 	most := 0
 	for i := range in.History.Pairs {
 		p := &in.History.Pairs[i]
-		if !p.InLoad() || layout.Milliseconds(p.Call) >= end {
+		if !p.InLoad() || layout.Milliseconds(p.Call) >= axis.loadEnd {
 			continue
 		}
 		took := layout.Milliseconds(p.Latency())
-		x := int(layout.Milliseconds(p.Call) / end * heatColumns)
+		x := min(int(axis.Fraction(layout.Milliseconds(p.Call))*heatColumns), heatColumns-1)
 		y := heatRows - 1 - min(int(logShare(took, low, high)*heatRows), heatRows-1)
 		if p.Answered() {
 			answered[x][y]++
@@ -267,7 +260,7 @@ func HeatmapOf(in Input) *Heatmap {
 			silent[x][y]++
 		}
 	}
-	h := &Heatmap{Ticks: ticksOf(end), Low: low, High: high}
+	h := &Heatmap{Ticks: axis.ticks(), Note: axis.Note(), Low: low, High: high}
 	var paths [6]strings.Builder
 	for y := range heatRows {
 		DrawRuns(paths[:], heatColumns, y, 1, func(x int) int { return shadeOf(answered[x][y], silent[x][y], most) })

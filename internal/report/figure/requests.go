@@ -61,8 +61,9 @@ func RequestsPictureOf(in Input) *RequestsPicture {
 	if !IsApplication(in.Results) || len(nodes) == 0 {
 		return nil
 	}
+	axis := AxisOf(in)
 	p := &RequestsPicture{
-		End: layout.Coordinate(layout.Milliseconds(LoadLength(in))), Services: faultLanes(in), strikes: in.History.Strikes,
+		End: layout.Coordinate(axis.Length()), Services: faultLanes(in, axis), strikes: in.History.Strikes,
 		lines: map[requestLine]int{}, timeout: in.Info.OpTimeout, patience: impact.Patience(in.History), wrong: in.Results.WrongOps(),
 	}
 	nodes = nodes[:min(len(nodes), maxLeaderLanes)]
@@ -82,7 +83,7 @@ func RequestsPictureOf(in Input) *RequestsPicture {
 		}
 		p.Height += nodeGap
 	}
-	p.draw(in.History, LoadLength(in))
+	p.draw(in.History, axis)
 	return p
 }
 
@@ -107,20 +108,27 @@ func (p *RequestsPicture) OutcomeOf(op *history.Pair) impact.Outcome {
 	return impact.Slow
 }
 
-// draw sets the Paths. An operation colours its line from its invocation to that of the next one.
-func (p *RequestsPicture) draw(h history.History, end time.Duration) {
+// draw sets the Paths. An operation colours its line from its invocation to that of the next one, or to a lull.
+func (p *RequestsPicture) draw(h history.History, axis Axis) {
+	cellAt := func(ms float64) int { return int(axis.Fraction(ms) * clientCells) }
 	ranks := make([][clientCells]int, len(p.Strips)) // positions in drawnOutcomes, counted from 1
 	next := slices.Repeat([]int{clientCells}, len(p.Strips))
 	seen := make([]bool, len(drawnOutcomes))
 	for i := range slices.Backward(h.Pairs) {
 		op := &h.Pairs[i]
 		line := p.LineOf(op)
-		if line < 0 || op.Final || op.Call < 0 || op.Call >= end {
+		call := layout.Milliseconds(op.Call)
+		if line < 0 || op.Final || call < 0 || call >= axis.loadEnd {
 			continue
 		}
 		rank := slices.Index(drawnOutcomes, p.OutcomeOf(op))
 		seen[rank] = true
-		first := min(int(float64(op.Call)/float64(end)*clientCells), clientCells-1)
+		first := min(cellAt(call), clientCells-1)
+		for _, lull := range axis.Lulls {
+			if lull[0] >= call {
+				next[line] = min(next[line], cellAt(lull[0]))
+			}
+		}
 		for x := first; x < max(next[line], first+1); x++ {
 			ranks[line][x] = max(ranks[line][x], rank+1)
 		}
@@ -146,7 +154,7 @@ func (p *RequestsPicture) draw(h history.History, end time.Duration) {
 }
 
 // faultLanes returns a lane for each service of the grid. A fault that never occurred alone is in the lanes of the nodes that it hit.
-func faultLanes(in Input) (lanes []faultLane) {
+func faultLanes(in Input, axis Axis) (lanes []faultLane) {
 	rows := in.Results.Spread.Rows
 	var services []string
 	owners := map[int]string{} // by the ID of the fault
@@ -164,7 +172,7 @@ func faultLanes(in Input) (lanes []faultLane) {
 	}
 
 	faults := InjectedFaults(in.Results.Faults)
-	end := layout.Milliseconds(LoadLength(in))
+	end := axis.loadEnd
 	for _, service := range services[:min(len(services), maxLeaderLanes)] {
 		lane := faultLane{Name: layout.Clean(service, MaxGridNameLength)}
 		isMember := func(node string) bool { return in.Info.Roles.Of(node).Name == service }
@@ -172,7 +180,8 @@ func faultLanes(in Input) (lanes []faultLane) {
 			if owners[f.ID] == service || owners[f.ID] == "" && slices.ContainsFunc(f.Nodes, isMember) {
 				title := fmt.Sprintf("%s from %s to %s", FaultSentence(f), layout.TimeAt(f.StartMS), layout.TimeAt(HealTime(f, end)))
 				kind := layout.Clean(faultname.Kind(f.Fault), 20)
-				lane.Bars = append(lane.Bars, faultBar{layout.Coordinate(f.StartMS), layout.Coordinate(HealTime(f, end)), kind, title})
+				from, to := layout.Coordinate(axis.At(f.StartMS)), layout.Coordinate(axis.At(HealTime(f, end)))
+				lane.Bars = append(lane.Bars, faultBar{from, to, kind, title})
 			}
 		}
 		lanes = append(lanes, lane)

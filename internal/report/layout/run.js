@@ -11,6 +11,11 @@ const data = await new Response(new Blob([packed]).stream().pipeThrough(new Deco
 const stories = data.Stories ?? [], strips = data.Strips ?? [], calls = unpack(data.Calls)
 const area = $('#area'), tip = $('#tip'), brush = $('#brush')
 const logLines = all('#log tr:not(.told, .edge)')
+const lulls = data.Axis.Lulls ?? []
+// The position of a time on the axis, which shortens the lulls. See figure.Axis.
+const place = t => lulls.reduce((at, [a, b]) => at - clamp(t - a, 0, b - a) * (1 - data.Axis.Gap / (b - a)), t)
+const timeOf = at => lulls.reduce((t, [a, b]) => t + clamp(at - place(a), 0, data.Axis.Gap) * ((b - a) / data.Axis.Gap - 1), at)
+const span = () => place(to) - place(from)
 let story, cursor, logMoment, shown = [], from = 0, to = data.End
 
 // A call owns the time of its client until the next one. For an application, each request on each node takes the place of a client.
@@ -25,18 +30,28 @@ function unpack(c) {
       t, client, took: c.Took[i] / 10, process: c.Process[i], keys: c.Key[i].split('\t'), text: c.Text[i], id: c.Wrong[i],
       kind: c.Wrong[i] >= 0 ? 'wrong' : c.Answered[i] ? 'right' : 'none', strip: strips.find(s => s.Client == client),
       outcome: c.Outcome?.[i],
-      end: Math.min(data.End, data.Windows.find(w => t <= w[1])?.[1] ?? t),
+      end: Math.min(data.End, data.Windows.find(w => t <= w[1])?.[1] ?? t, data.Axis.Lulls?.find(l => t <= l[0])?.[0] ?? data.End),
     })
     return last.get(client)
   })
 }
 
-// The story of the operation that the address names: #4375.
+// Links the neighbours of the story, among those that the filter on a key shows.
+function linkStories() {
+  const key = $('#key')?.value
+  const among = stories.filter(s => s == story || !key || s.Keys?.includes(key)), at = among.indexOf(story)
+  $('#previous').href = '#' + among.at(Math.max(at, 0) - 1).ID
+  $('#next').href = '#' + among[(at + 1) % among.length].ID
+  const worst = stories.find(s => s.IsWorst && s.Name == story?.Name && s != story)
+  Object.assign($('#worst'), {hidden: !worst, href: '#' + worst?.ID})
+}
+
+// The story of the operation or of the finding that the address names: #4375 or #lost%20update.
 function tell() {
-  story = stories.find(s => '#' + s.ID == location.hash) ?? stories.find(s => s.ID == data.First)
+  const first = stories.find(s => s.ID == data.First)
+  story = stories.find(s => '#' + s.ID == location.hash) ?? [first, ...stories].find(s => s && '#' + encodeURI(s.Name) == location.hash) ?? first
   const at = stories.indexOf(story)
-  $('#previous').href = '#' + stories.at(Math.max(at, 0) - 1).ID
-  $('#next').href = '#' + stories[(at + 1) % stories.length].ID
+  linkStories()
   if (!story) return // the page begins with a crash
   $('h1').textContent = story.Title + '.'
   $('.lede')?.replaceChildren(story.Lede + '.')
@@ -102,7 +117,7 @@ function clearLogFilters() {
 }
 
 // Places in the two pictures, which are 1000 wide.
-const X = t => (t - from) / (to - from) * 1000
+const X = t => (place(t) - place(from)) / span() * 1000
 const Y = call => call.took < 0 ? 0 : 101 * (1 - clamp(Math.log(call.took / data.Low) / Math.log(data.High / data.Low), 0, 1))
 const box = (x, y, w, h) => `M${x} ${y}h${w}v${h}h${-w}z`
 
@@ -113,10 +128,11 @@ function draw() {
   shown = calls.filter(c => (!key || c.keys.includes(key)) && (!client || c.client == client) && c.end >= from && c.t < to)
   drawCalls(fine ? shown : [])
   for (const g of all('.coarse')) g.style.display = fine ? 'none' : ''
-  for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${data.End / (to - from)} 1)`)
-  for (const lanes of all('.lanes')) lanes.setAttribute('style', `--start:${from};--end:${to}`)
+  for (const g of all('.moves')) g.setAttribute('transform', `translate(${X(0)} 0) scale(${place(data.End) / span()} 1)`)
+  for (const lanes of all('.lanes')) lanes.setAttribute('style', `--start:${place(from)};--end:${place(to)}`)
   drawTicks()
   $('#all').hidden = !closer
+  if (stories.length) linkStories()
   $('#hint').textContent = closer && !whole
     ? 'This report includes only some of the operations in this range. See history.jsonl for all of them.'
     : 'Drag across the chart to zoom in.'
@@ -144,9 +160,12 @@ function drawCalls(some) {
 }
 
 function drawTicks() {
-  const room = (to - from) * 90 / area.clientWidth, ticks = []
+  const room = span() * 90 / area.clientWidth, ticks = []
   const step = [1, 2, 5, 10].map(m => m * 10 ** Math.floor(Math.log10(room))).find(s => s >= room)
-  for (let t = Math.ceil(from / step) * step; t < to - room * 0.6; t += step) {
+  let last = -Infinity
+  for (let t = Math.ceil(from / step) * step; place(t) < place(to) - room * 0.6; t += step) {
+    if (lulls.some(([a, b]) => a < t && t < b) || place(t) - last < room * 0.99) continue
+    last = place(t)
     ticks.push(Object.assign(make('span', +(t / 1000).toFixed(4) + ' s'), {style: `left:${X(t) / 10}%`}))
   }
   $('.ticks').replaceChildren(...ticks)
@@ -186,7 +205,7 @@ function choose(call) {
   else if (call) scrollLog(lineAfter(call.t / 1000))
 }
 
-const timeAt = x => from + x / area.clientWidth * (to - from)
+const timeAt = x => timeOf(place(from) + x / area.clientWidth * span())
 
 // The call at a place of the area, in pixels.
 function under(x, y) {
@@ -205,22 +224,22 @@ function under(x, y) {
 
 function followPointer() {
   let pressed = null
-  const place = e => {
+  const spot = e => {
     const {left, top, width} = area.getBoundingClientRect()
     return [clamp(e.clientX - left, 0, width), e.clientY - top]
   }
   const dragged = x => pressed !== null && Math.abs(x - pressed) >= 6
   area.onpointerdown = e => {
-    pressed = place(e)[0]
+    pressed = spot(e)[0]
     area.setPointerCapture(e.pointerId)
   }
   area.onpointermove = e => {
-    const [x, y] = place(e)
+    const [x, y] = spot(e)
     point(dragged(x) ? null : under(x, y), y)
     Object.assign(brush, {hidden: !dragged(x), style: `left:${Math.min(pressed, x)}px;width:${Math.abs(x - pressed)}px`})
   }
   area.onpointerup = e => {
-    const [x, y] = place(e)
+    const [x, y] = spot(e)
     if (dragged(x)) return zoom(timeAt(Math.min(pressed, x)), timeAt(Math.max(pressed, x)))
     point(under(x, y), y)
     choose(cursor)

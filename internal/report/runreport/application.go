@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/judge/impact"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
@@ -58,12 +57,10 @@ func survivalClause(r harness.Results) string {
 
 // applicationFigures is [figuresOf] without the availability, which the grid shows.
 func applicationFigures(r harness.Results) []layout.Fact {
-	struck := figure.InjectedFaults(r.Faults)
-	effective := slices.DeleteFunc(slices.Clone(struck), func(f record.FaultResult) bool { return !f.TookEffect })
 	return []layout.Fact{
 		{Label: "Requests sent", Text: prose.Number(r.Ops.Total)},
 		{Label: "Requests that succeeded", Text: prose.Number(r.Ops.OK)},
-		{Label: "Faults that took effect", Text: fmt.Sprintf("%d of %d", len(effective), len(struck))},
+		faultsFigure(r),
 		{Label: "Latency (p50, p99)", Text: layout.Span(r.P50) + ", " + layout.Span(r.P99)},
 	}
 }

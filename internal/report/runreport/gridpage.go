@@ -116,7 +116,8 @@ func momentOf(in figure.Input, row impact.Row, c impact.Cell, request string) gr
 
 // cellSentences gives the evidence behind a cell.
 func cellSentences(c impact.Cell, request string) string {
-	sentences := []string{fmt.Sprintf("%s of %s succeeded in that time", prose.Number(c.Served), prose.Counted(c.Sent, request+" request"))}
+	sent := c.Sent + c.Late
+	sentences := []string{fmt.Sprintf("%s of %s succeeded in that time", prose.Number(c.Served), prose.Counted(sent, request+" request"))}
 	switch c.Outcome {
 	case impact.Served, impact.Slow:
 		sentences[0] += ", typically in " + prose.HowLong(c.Median)

@@ -33,33 +33,34 @@ func HTML(w io.Writer, in figure.Input) error {
 
 // Page is the data of the template. All texts and numbers are formatted already.
 type Page struct {
-	Outcome    layout.Outcome
-	Word       string // of the verdict
-	Target     string
-	Setting    string // the workload, the nodes and the length
-	Headline   string
-	LongOutage string
-	Story      story   // of the first example
-	Mark       float64 // where it is on the time axis, in percent; 0 if it is not
-	Cycle      []figure.CycleRow
-	Stack      string // of a crash
-	Changes    []Change
-	Invariants []invariantRow
-	KnownBugs  []layout.BugNote
-	Terms      []term
-	Why        *whySection
-	Heat       *figure.Heatmap
-	Clients    *figure.ClientsPicture
-	Grid       *gridPicture
-	GridNotes  []string
-	Requests   *figure.RequestsPicture
-	Leaders    *figure.LeaderBand
-	Figures    []layout.Fact
-	Metrics    layout.Section
-	LeftOut    []omissionRow
-	Next       []step
-	Commands   []layout.Fact
-	Data       string // for the script
+	Outcome       layout.Outcome
+	Word          string // of the verdict
+	Target        string
+	Setting       string // the workload, the nodes and the length
+	Headline      string
+	LongOutage    string
+	Story         story   // of the first example
+	Mark          float64 // where it is on the time axis, in percent; 0 if it is not
+	Cycle         []figure.CycleRow
+	Stack         string // of a crash
+	Changes       []Change
+	Invariants    []invariantRow
+	KnownBugs     []layout.BugNote
+	Terms         []term
+	Why           *whySection
+	Heat          *figure.Heatmap
+	Clients       *figure.ClientsPicture
+	Grid          *gridPicture
+	GridNotes     []string
+	Requests      *figure.RequestsPicture
+	Leaders       *figure.LeaderBand
+	Figures       []layout.Fact
+	NeverInjected string // names planned faults
+	Metrics       layout.Section
+	LeftOut       []omissionRow
+	Next          []step
+	Commands      []layout.Fact
+	Data          string // for the script
 	// InvariantsFirst is true if the headline is about a check, whose rows then follow it directly.
 	InvariantsFirst bool
 	// The call sites that the faults named, and what the simulator could not reproduce.
@@ -142,11 +143,12 @@ func PageOf(in figure.Input) Page {
 	p.Accounting = pageSection(in, checksTitle)
 	p.Setup = pageSection(in, setupTitle)
 	p.Invariants = invariantRows(r)
+	p.NeverInjected = neverInjectedText(in.History.Strikes)
 	p.LeftOut = omissionRows(r)
 	p.Unsimulated = unsimulatedRows(r)
 	p.Sites, p.MoreSites = namedSites(r, maxPageSites)
 	if p.Heat != nil && p.Story.Rows != nil && p.Story.At < layout.Milliseconds(figure.LoadLength(in)) {
-		p.Mark = 100 * p.Story.At / layout.Milliseconds(figure.LoadLength(in))
+		p.Mark = 100 * figure.AxisOf(in).Fraction(p.Story.At)
 	}
 	for i, f := range r.Findings {
 		if i == maxFindings {

@@ -75,18 +75,17 @@ const InstantMS = 300
 type Measurement struct {
 	In figure.Input
 	Service
-	Reads     harness.Latency
-	Writes    harness.Latency
-	outageMS  float64 // see writeOutage
-	hasOutage bool
-	Recovery  record.Recovery
+	Reads    harness.Latency
+	Writes   harness.Latency
+	outage   *record.WriteOutage // see longestWriteOutage
+	Recovery record.Recovery
 }
 
 // Measure measures a run.
 func Measure(in figure.Input) Measurement {
 	reads, writes := latency.BeforeFaults(in.History)
 	m := Measurement{In: in, Service: ServiceOf(in), Reads: harness.Latency(reads), Writes: harness.Latency(writes)}
-	m.outageMS, m.hasOutage = LongestOutage(m.Faults, writeOutage)
+	m.outage = m.longestWriteOutage()
 	m.Recovery = longestRecovery(m.Faults)
 	return m
 }
@@ -112,7 +111,7 @@ func (m Measurement) Metrics() map[string]Reading {
 	if agreement, known := m.agreementReading(); known {
 		all[MetricAgreement] = agreement
 	}
-	if m.hasOutage {
+	if m.outage != nil {
 		all[MetricOutage] = m.outageReading()
 	}
 	switch recovery := m.Recovery; {
@@ -242,20 +241,17 @@ const UntilHealed = "until healed"
 // outageReading reports the time without any write. If some writes succeeded while most clients had no response, as when one shard is
 // down, it reports the clients' average time without a response. The value is infinite if the outage lasted until the heal.
 func (m Measurement) outageReading() Reading {
-	lengthMS := meanFaultLength(m.In)
-	endless := Reading{Text: ">" + layout.Span(lengthMS), Detail: UntilHealed, value: math.Inf(1)}
-	if math.IsInf(m.outageMS, 1) {
-		return endless
+	if m.outage.UntilHeal {
+		return Reading{Text: ">" + layout.Span(m.outage.LengthMS), Detail: UntilHealed, value: math.Inf(1)}
 	}
 
-	outage := delayReading(m.outageMS)
-	downtimeMS := m.othersDowntime(0) * lengthMS
+	outage := delayReading(m.outage.LengthMS)
+	downtimeMS := m.othersDowntime(0) * m.meanFaultLength()
 	switch {
-	case downtimeMS <= m.outageMS+partialSlackMS:
+	case downtimeMS <= m.outage.LengthMS+partialSlackMS:
 		return outage
 	case m.othersDowntime(FailoverPart) > MinAvailability:
-		endless.Detail += ", for most clients"
-		return endless
+		return Reading{Text: ">" + layout.Span(downtimeMS), Detail: UntilHealed + ", for most clients", value: math.Inf(1)}
 	}
 	return Reading{Text: layout.Span(downtimeMS), Detail: "on average; some writes after " + outage.Text, value: downtimeMS}
 }
@@ -278,34 +274,46 @@ func (s Service) othersDowntime(skipped float64) float64 {
 	return float64(down) / max((1-skipped)*float64(all), 1)
 }
 
-func meanFaultLength(in figure.Input) float64 {
+// lengthMS returns for how long a fault was active during the load.
+func (s Service) lengthMS(f record.FaultResult) float64 {
+	return figure.HealTime(f, layout.Milliseconds(s.LoadEnd)) - f.StartMS
+}
+
+func (s Service) meanFaultLength() float64 {
 	var lengths []float64
-	for _, f := range MeasuredFaults(in) {
-		lengths = append(lengths, figure.HealTime(f, layout.Milliseconds(figure.LoadLength(in)))-f.StartMS)
+	for _, f := range s.Faults {
+		lengths = append(lengths, s.lengthMS(f))
 	}
 	return Mean(lengths)
 }
 
-// writeOutage returns the length of a fault's write outage, which is infinite if it lasted until the heal.
-func writeOutage(f record.FaultResult) float64 {
-	switch outage := f.Served.Outage; {
-	case outage == nil: // the nodes that the fault spared had no clients
-		return WriteGap(f)
-	case outage.UntilHeal:
-		return math.Inf(1)
-	default:
-		return outage.LengthMS
+// longestWriteOutage returns the longest outage that results.json has for the faults, or nil if no fault spared a node
+// with clients. A brief fault whose outage lasted until its heal does not outweigh a longer outage that ended by itself.
+func (s Service) longestWriteOutage() (longest *record.WriteOutage) {
+	for _, f := range s.Faults {
+		outage := f.Served.Outage
+		if outage == nil { // the nodes that the fault spared had no clients
+			outage = &record.WriteOutage{LengthMS: layout.OrZero(f.OthersWriteMS), UntilHeal: f.OthersWriteMS == nil}
+		}
+		if outage.UntilHeal && outage.LengthMS == 0 { // the first releases measured no length for it
+			outage = &record.WriteOutage{LengthMS: s.lengthMS(f), UntilHeal: true}
+		}
+		if f.NoAnswer.Others != nil && (longest == nil || outage.LengthMS > longest.LengthMS) {
+			longest = outage
+		}
 	}
+	return longest
 }
 
-// WriteGap is like writeOutage, but includes the time in which the clients sent nothing.
+// WriteGap returns the longest time of a fault without a write, including the time in which the clients sent nothing.
+// It is infinite if that lasted until the heal.
 func WriteGap(f record.FaultResult) float64 { return *cmp.Or(f.OthersWriteMS, new(math.Inf(1))) }
 
-// LongestOutage returns the greatest length among some faults. It is unknown if no fault spared a node with clients.
-func LongestOutage(faults []record.FaultResult, length func(record.FaultResult) float64) (ms float64, known bool) {
+// LongestWriteGap returns the greatest [WriteGap] among some faults. It is unknown if no fault spared a node with clients.
+func LongestWriteGap(faults []record.FaultResult) (ms float64, known bool) {
 	for _, f := range faults {
 		if f.NoAnswer.Others != nil {
-			ms = max(ms, length(f))
+			ms = max(ms, WriteGap(f))
 			known = true
 		}
 	}

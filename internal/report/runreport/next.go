@@ -39,6 +39,8 @@ func stepf(format string, args ...any) step {
 // DiskFull is the error message of a run whose directory ran out of space. Its kind is [harness.ErrorDiskFull].
 const DiskFull = "no space left on the disk, so the history ends early"
 
+const freeSpace = "free some disk space, or use --out to choose a directory on another disk"
+
 // nextSteps returns what to change in the system under test, and then in the test.
 func nextSteps(in figure.Input) []step { return append(settingSteps(in.Results), verdictSteps(in)...) }
 
@@ -65,7 +67,7 @@ func verdictSteps(in figure.Input) []step {
 	}
 	if r.Error != "" {
 		if r.ErrorKind == record.ErrorDiskFull {
-			return []step{{Text: "free some disk space, or use --out to choose a directory on another disk"}}
+			return []step{{Text: freeSpace}}
 		}
 		if r.ErrorKind == record.ErrorRefused {
 			return nil // the host is not the cause

@@ -28,6 +28,7 @@ type pageData struct {
 	Wrong          int     // operations, with those that have no story
 	End, Low, High float64 // of the axes, in milliseconds
 	Allowance      float64 `json:",omitempty"` // see harness.Regions.Allowance
+	Axis           figure.Axis
 	Strips         []figure.Strip
 	Clients        int          // 0 if each process is one
 	Windows        [][2]float64 // in which Calls lacks nothing
@@ -47,6 +48,7 @@ type pageData struct {
 // dataOf returns the data of the script as JSON, deflated, in base64.
 func dataOf(in figure.Input, p *Page) string {
 	d := pageData{Stories: p.Stories, First: p.Story.ID, End: layout.Milliseconds(figure.LoadLength(in)), Clients: in.Info.Concurrency}
+	d.Axis = figure.AxisOf(in)
 	d.Allowance = layout.Milliseconds(in.Info.Regions.Allowance())
 	wrong := in.Results.WrongOps()
 	d.Wrong = len(wrong)

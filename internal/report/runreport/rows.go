@@ -9,7 +9,9 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -24,12 +26,7 @@ func figuresOf(in figure.Input) []layout.Fact {
 	if figure.IsApplication(r) {
 		return applicationFigures(r)
 	}
-	struck, effect := figure.InjectedFaults(r.Faults), 0
-	for _, f := range struck {
-		if f.TookEffect {
-			effect++
-		}
-	}
+	struck := figure.InjectedFaults(r.Faults)
 	hit, others := unservedDuring(HitSide, struck...), unservedDuring(OtherSide, struck...)
 	text := func(u unserved) string { return strings.Join(u.labelled(), ", ") }
 	list := []layout.Fact{
@@ -38,7 +35,7 @@ func figuresOf(in figure.Input) []layout.Fact {
 		{Label: "Faults", Text: "none"},
 	}
 	if len(struck) > 0 {
-		list = []layout.Fact{{Label: "Faults that took effect", Text: fmt.Sprintf("%d of %d", effect, len(struck))}}
+		list = []layout.Fact{faultsFigure(r)}
 		switch serving := in.Info.ServingNodes(); {
 		case !hit.wasTried() && others.wasTried() && len(serving) > 0 && len(serving) < len(in.Info.Nodes): // only nodes without clients were affected
 			list = append([]layout.Fact{{Label: "Role " + layout.Clean(in.Info.Roles.Of(serving[0]).Name, 40) + " unavailable", Text: text(others)}}, list...)
@@ -54,6 +51,29 @@ func figuresOf(in figure.Input) []layout.Fact {
 	}
 	return list
 }
+
+// faultsFigure counts the faults that took effect among those that were injected.
+func faultsFigure(r harness.Results) layout.Fact {
+	struck := figure.InjectedFaults(r.Faults)
+	effective := slices.DeleteFunc(slices.Clone(struck), func(f record.FaultResult) bool { return !f.TookEffect })
+	return layout.Fact{Label: "Faults that took effect", Text: fmt.Sprintf("%d of %d", len(effective), len(struck))}
+}
+
+// neverInjectedText names the planned faults of which the run has injected none, or returns "".
+func neverInjectedText(strikes []history.Strike) string {
+	var names []string
+	for _, planned := range strikes {
+		isInjected := func(s history.Strike) bool { return s.Fault == planned.Fault && s.Struck() }
+		name := layout.Clean(faultname.WithoutSites(planned.Fault), 40)
+		if !slices.Contains(names, name) && !slices.ContainsFunc(strikes, isInjected) {
+			names = append(names, name)
+		}
+	}
+	return prose.Listed(names, maxNeverInjected)
+}
+
+// maxNeverInjected is more than one round of the standard faults has.
+const maxNeverInjected = 20
 
 // strongest returns the strongest guarantee that the history has.
 func strongest(r harness.Results) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/judge/rules"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
@@ -267,6 +268,8 @@ func usualStep(in figure.Input, options layout.TextOptions) step {
 		again = typed.With("seed", r.Seed)
 	}
 	switch {
+	case r.ErrorKind == record.ErrorDiskFull: // the other commands need the run's files
+		return step{Text: freeSpace}
 	case in.Info.FromGoTest() && r.Verdict != harness.Valid:
 		return step{Text: "repeat it", Command: r.Repro, isObvious: true}
 	case hasFindings && (canInvestigate(in) || canSimulate(in)):

@@ -19,7 +19,9 @@ type story struct {
 	At                     float64 // its call, in milliseconds
 	Name, Title, Lede, Why string
 	Rows                   []figure.TimelineRow
-	Brief                  string `json:"-"` // for the list
+	Keys                   []string `json:",omitempty"` // of the operation, as the page's filter has them
+	IsWorst                bool     `json:",omitempty"` // see consistency.Proof
+	Brief                  string   `json:"-"`          // for the list
 }
 
 // storiesOf returns the story of the first example, and all stories in the order of time. If there are more than
@@ -44,7 +46,7 @@ func storiesOf(in figure.Input) (first story, all []story) {
 			others += min(len(later.Proofs)+1, room/(len(findings)-i))
 		}
 		examples := []harness.Finding{f}
-		for _, p := range consistency.Spread(f.Proofs, max(room-others-min(i, 1), 0)) {
+		for _, p := range consistency.SpreadProofs(f.Proofs, max(room-others-min(i, 1), 0)) {
 			examples = append(examples, f.WithExample(p, in.History, in.Events))
 		}
 		for _, e := range examples {
@@ -81,6 +83,8 @@ func tell(f harness.Finding, r harness.Results, leaders []figure.Leadership) sto
 	f = figure.WithEarlierFaults(f, r.Faults)
 	rows, omitted := figure.TimelineOf(f, r, figure.LeaderRows(f, r.Faults, leaders, figure.MaxExampleLeaders), figure.MaxDrawnOps)
 	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clipSentences(cmp.Or(s.Why, s.Title), 240)
+	s.IsWorst = slices.ContainsFunc(f.Proofs, func(p consistency.Proof) bool { return p.IsWorst && p.Wrong == op.Index })
+	s.Keys = strings.Split(keysOf(op), "\t")
 	if omitted > 0 {
 		s.Why += " " + figure.OmittedText(omitted) + "."
 	}

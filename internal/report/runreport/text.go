@@ -110,6 +110,11 @@ func (p *printer) trouble(r harness.Results) {
 	if r.Verdict == harness.Invalid && r.Ops.Total == 0 {
 		return // a crash ended the run before the load, and its finding quotes the log
 	}
+	if r.Verdict == harness.Invalid && r.ErrorKind == record.ErrorDiskFull { // the headline is about the violation
+		p.Labelled("error", DiskFull+", and the run's other files may be missing")
+		p.Line("")
+		return
+	}
 	const most = 6
 	list := errorDetails(errorOf(r), p.Program, p.Naming)
 	isAdvice := false
@@ -278,6 +283,9 @@ func (p *printer) full(in figure.Input) {
 	}
 	p.Line("")
 	p.warnings(in.Results)
+	if names := neverInjectedText(in.History.Strikes); names != "" {
+		p.remark(step{Text: "planned, but never injected: " + names})
+	}
 	for _, s := range slices.Concat(nextSteps(in), p.notes(in.Results, in.Results.Notes)) {
 		p.remark(s)
 	}

@@ -293,7 +293,10 @@ func nightAbout(n nights.Night) string {
 	if n.Runs+n.Virtual == 0 && n.Found > 0 {
 		runs, bugs = bugs, ""
 	}
-	text := fmt.Sprintf("Nightly run of %s: %s in %s", n.Began.Format("2 January"), runs, prose.HowLong(n.Spent))
+	text := fmt.Sprintf("Nightly run of %s: %s", n.Began.Format("2 January"), runs)
+	if n.Spent > 0 {
+		text += " in " + prose.HowLong(n.Spent)
+	}
 	if counts := runcount.Counts(n.Counts); counts.Valid < counts.Total() {
 		text += " (" + counts.String() + ")"
 	}

@@ -3,6 +3,7 @@ package seriesreport
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -39,6 +40,7 @@ type failureRow struct {
 	Bisect   string
 	Report   string
 	Command  string
+	Repro    string
 	Commands []layout.Fact // that one, and what to do next
 
 	isNews      bool
@@ -123,8 +125,12 @@ func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 		Often: oftenText(f), Seed: f.Seed, Signs: signRows(f, groups), Since: sinceText(f),
 		Note: layout.Clean(f.Accepted, 300), NoteLink: layout.WebAddress(f.Accepted),
 		Commits: commitRangeText(f), Report: reportIn(f.Folder), Command: layout.RecordedCommand(f.Command),
+		Repro:  layout.RecordedCommand(f.Repro),
 		Bisect: layout.Clean(f.Bisect, 2*layout.MaxCommandLength), // it contains the recorded command
 		isNews: f.IsNews(), hasChanged: f.Regression || f.MoreFrequent > 0 || f.New && f.Before > 0, isCompanion: f.With != "",
+	}
+	if r.Report != "" && f.Anomaly != "" { // the report's own headline may be another failure
+		r.Report += "#" + url.PathEscape(f.Anomaly)
 	}
 	isWeak := cause.Cause(f.Cause).IsWeak()
 	isUsual := !r.isNews && f.Accepted == ""
@@ -140,7 +146,7 @@ func failureRowOf(f nights.Failure, groups []nights.Group) failureRow {
 	}
 	r.Commands = layout.NonEmptyFacts([]layout.Fact{
 		{Label: runreport.LabelRerun, Text: r.Command},
-		{Label: runreport.LabelCount, Text: layout.RecordedCommand(f.Repro)},
+		{Label: runreport.LabelCount, Text: r.Repro},
 		{Label: runreport.LabelShrink, Text: layout.RecordedCommand(f.Shrink)},
 		{Label: runreport.LabelBisect, Text: r.Bisect},
 	})

@@ -45,6 +45,11 @@ func testedRows(tested []nights.Tested) []testedRow {
 	return rows
 }
 
+// HasBounds reports whether the runs of any target say something about its failure rate.
+func (p nightPage) HasBounds() bool {
+	return slices.ContainsFunc(p.Tested, func(row testedRow) bool { return row.Bound != "" })
+}
+
 // isInformative reports whether the bound on a failure rate rules out a good part of the rates that are possible.
 func isInformative(t nights.Tested) bool {
 	const maxBound, maxUncertainty = 0.99, 0.4

@@ -1,6 +1,7 @@
 package seriesreport
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -234,6 +235,10 @@ func writeFailures(m *layout.Markdown, rows []failureRow) {
 		lines = append(lines, line)
 		if r.Example != "" {
 			lines = append(lines, "  - For example, "+layout.EscapeMarkdown(r.Example))
+		}
+
+		if command := cmp.Or(r.Repro, r.Command); command != "" && r.Example == "" {
+			lines = append(lines, "  - To reproduce it: "+layout.EscapeMarkdown(command))
 		}
 
 		for _, sign := range r.Signs {

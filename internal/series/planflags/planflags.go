@@ -45,6 +45,18 @@ func BindServer(flags *pflag.FlagSet, p *plans.Plan, otherKeys ...string) {
 	}
 }
 
+// BindOverrides defines the flags that can override the keys of any plan, and that a command does not have yet. It
+// returns their names.
+func BindOverrides(flags *pflag.FlagSet, p *plans.Plan) (names []string) {
+	for _, key := range keys {
+		if !key.Is(plankey.Program) && key.Name != "seed" && flags.Lookup(key.FlagName()) == nil {
+			define(flags, key, p)
+			names = append(names, key.FlagName())
+		}
+	}
+	return names
+}
+
 // Help returns the description of a key's flag.
 func Help(name string) string {
 	help := keys[slices.IndexFunc(keys, func(key plankey.Key) bool { return key.Name == name })].Help

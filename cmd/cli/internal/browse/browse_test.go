@@ -238,7 +238,7 @@ func TestANightKeepsTheVerdictOfTheNightlyRun(t *testing.T) {
 		{`"verdict": "error"`, "", "error"},
 		{`"verdict": "unknown"`, "", "unknown"},
 		{`"verdict": "invalid"`, "", "violation"},
-		{known, "", "valid"},
+		{known, "", "known"},
 		{weak + `, "runs": 2`, "", "valid"},
 		{weak + `, "runs": 20`, "", "unknown"},
 		{`"verdict": "valid"`, `{"exit": 4, "finished": true}`, "error"}, // as for a missing shard

@@ -64,6 +64,9 @@ func (s *Results) readNights(it *item) {
 			Detail: dir, Link: nightLink(dir, name),
 			Targets: slices.Sorted(maps.Keys(t.targets)), Faults: slices.Sorted(maps.Keys(t.faults)),
 		}
+		if t.failed > 0 && verdicts[name].Finished && verdicts[name].Exit == exitcode.Valid {
+			e.Outcome = knownFailures
+		}
 		if name == last.Name { // its stored page has more, such as the coverage
 			e.Link = linkTo(path.Join(dir, nightdir.PageFile))
 		}
@@ -108,6 +111,7 @@ func (s *Results) writeNight(w io.Writer, dir, name string) error {
 		night.Exit = stored.Exit
 		night.Headline = stored.Headline
 		night.Finished = stored.Finished
+		night.Spent = stored.Spent
 	}
 	return seriesreport.NightHTML(w, seriesreport.GatherNight(night, s.pathOf(dir)))
 }
@@ -134,10 +138,13 @@ func (t *tally) add(r nights.Run) {
 	if !r.NoVerdict() {
 		t.verdicts += count
 	}
-	if r.Failed() {
+	if r.Failed() && r.Bug == "" { // a test with a known bug is meant to fail
 		t.failed += count
 	}
 }
+
+// knownFailures is the outcome of a night that exits with 0, although runs have failed.
+var knownFailures = layout.Outcome{Glyph: "•", Word: "KNOWN FAILURES", Class: "known"}
 
 // outcomeOfNight shows a verdict like that of a run with the same exit code. A night that has not finished has not passed.
 func outcomeOfNight(v nightdir.Verdict) layout.Outcome {

@@ -210,7 +210,7 @@ func (s *Results) comparisonEntry(it *item, found map[string]*item) Entry {
 const violationClass = "violation"
 
 // classes has the classes of outcomes, the worst first.
-var classes = []string{violationClass, "error", "unknown", "slow", "allowed", "valid"}
+var classes = []string{violationClass, "error", "unknown", "slow", "known", "allowed", "valid"}
 
 func worstOf(outcomes []layout.Outcome) layout.Outcome {
 	if len(outcomes) == 0 {

@@ -23,6 +23,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/compare/comparefile"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
+	"github.com/capsize-dev/capsize/internal/report/layout"
 )
 
 // Reader interprets stored runs. Its methods are called concurrently, and only for directories whose files are all inside the results.
@@ -114,23 +115,65 @@ func respond(w http.ResponseWriter, render func(io.Writer) error) {
 	}
 }
 
+// addedLinks are those that a stored page lacks, because they work only on this server.
+var addedLinks = strings.NewReplacer(
+	"<main>", `<main><nav><a href="/">All results</a></nav>`,
+	"nodes/ in the run directory.</p>", `<a href="nodes/">nodes/</a> in the run directory.</p>`,
+)
+
+// respondWithLink is respond for a page that is also stored as a file.
+func respondWithLink(w http.ResponseWriter, render func(io.Writer) error) {
+	respond(w, func(linked io.Writer) error {
+		var page strings.Builder
+		if err := render(&page); err != nil {
+			return err
+		}
+		_, err := addedLinks.WriteString(linked, page.String())
+		return err
+	})
+}
+
+// writeListing lists the files of a directory that can be served.
+func (s *Results) writeListing(w io.Writer, dir string) error {
+	entries, err := fs.ReadDir(s.root.FS(), dir)
+	if err != nil {
+		return err
+	}
+	var files []layout.Fact
+	for _, entry := range entries {
+		if isVisible(entry.Name()) {
+			files = append(files, layout.Fact{Text: entry.Name(), Link: linkTo(path.Join(dir, entry.Name()))})
+		}
+	}
+	return pages().ExecuteTemplate(w, "files", map[string]any{"Dir": s.root.Name(), "Path": dir, "Files": files})
+}
+
 // textFiles are the extensions of the files that a browser would otherwise download.
 var textFiles = []string{".jsonl", ".log", ".md", ".yaml", ".txt"}
 
 func (s *Results) serveFile(w http.ResponseWriter, r *http.Request, name string) {
 	dir, base := path.Dir(name), path.Base(name)
 	night := r.URL.Query().Get("night")
+	comparison := strings.TrimSuffix(name, ".html") + ".json"
 	info, err := s.root.Stat(name)
 
 	switch isMissing := errors.Is(err, fs.ErrNotExist); {
 	case base == nightdir.PageFile && (isMissing || night != ""):
-		respond(w, func(page io.Writer) error { return s.writeNight(page, dir, night) })
+		respondWithLink(w, func(page io.Writer) error { return s.writeNight(page, dir, night) })
 	case isMissing && base == store.ReportFile:
-		respond(w, func(page io.Writer) error { return s.writeRun(r.Context(), page, dir) })
-	case isMissing && comparefile.IsName(strings.TrimSuffix(name, ".html")+".json"):
-		respond(w, func(page io.Writer) error { return s.writeComparison(page, strings.TrimSuffix(name, ".html")+".json") })
+		respondWithLink(w, func(page io.Writer) error { return s.writeRun(r.Context(), page, dir) })
+	case isMissing && comparefile.IsName(comparison):
+		respondWithLink(w, func(page io.Writer) error { return s.writeComparison(page, comparison) })
 	case err != nil || !info.IsDir() && !info.Mode().IsRegular():
 		http.NotFound(w, r)
+	case info.IsDir():
+		respond(w, func(page io.Writer) error { return s.writeListing(page, name) })
+	case path.Ext(name) == ".html":
+		respondWithLink(w, func(page io.Writer) error {
+			stored, err := s.root.ReadFile(name)
+			_, _ = page.Write(stored) // it is a buffer
+			return err
+		})
 	default:
 		if slices.Contains(textFiles, path.Ext(name)) {
 			w.Header().Set("Content-Type", "text/plain; charset=utf-8")

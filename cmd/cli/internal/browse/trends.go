@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/nightly/nightdir"
 	"github.com/capsize-dev/capsize/internal/nightly/nights"
 	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/text/cmdline"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -31,6 +32,7 @@ type trend struct {
 
 // chart has a bar for each night with a value.
 type chart struct {
+	Title string
 	Last  string // the latest value, or "" if there is none
 	Scale string
 	Class string
@@ -47,6 +49,7 @@ type bar struct {
 
 // metric is what a chart shows.
 type metric struct {
+	title  string
 	class  string
 	of     func(*tally) nights.Mean
 	format func(float64) string
@@ -54,9 +57,12 @@ type metric struct {
 }
 
 var metrics = []metric{
-	{class: "wrong", of: failureRate, format: prose.Percent},
-	{class: "h2", of: func(t *tally) nights.Mean { return t.available }, format: prose.Percent, top: 1},
-	{class: "h3", of: func(t *tally) nights.Mean { return t.p99 }, format: milliseconds},
+	{title: "failed runs", class: "wrong", of: failureRate, format: prose.Percent},
+	{
+		title: "timely responses", class: "h2", format: prose.Percent, top: 1,
+		of: func(t *tally) nights.Mean { return t.available },
+	},
+	{title: "p99 latency", class: "h3", of: func(t *tally) nights.Mean { return t.p99 }, format: milliseconds},
 }
 
 func failureRate(t *tally) nights.Mean {
@@ -88,7 +94,7 @@ func trendsOf(dir string, names []string, history []nights.Run) (all []trend) {
 	}
 
 	for name, perNight := range tallies {
-		t := trend{Name: name, Simulated: runs[name][0].Virtual, Period: periodOf(names)}
+		t := trend{Name: cmdline.Migrate(name), Simulated: runs[name][0].Virtual, Period: periodOf(runs[name])}
 		t.Targets = slices.Sorted(maps.Keys(totals[name].targets))
 		t.Faults = slices.Sorted(maps.Keys(totals[name].faults))
 		t.Detail = dir
@@ -110,7 +116,13 @@ func outcomeOfTest(runs []nights.Run) layout.Outcome {
 
 const dayLayout = "Jan 2"
 
-func periodOf(names []string) string {
+// periodOf counts the nights in which a test ran.
+func periodOf(runs []nights.Run) string {
+	var names []string
+	for _, r := range runs {
+		names = append(names, r.Night)
+	}
+	names = distinct(names)
 	return prose.Counted(len(names), "nightly run") + " since " + timeOf(names[0]).Local().Format(dayLayout)
 }
 
@@ -126,7 +138,7 @@ func (m metric) chart(dir string, names []string, perNight []tally) chart {
 		top = max(top, m.of(&perNight[i]).Value)
 	}
 
-	c := chart{Class: m.class, Slots: max(len(names), minSlots)}
+	c := chart{Title: m.title, Class: m.class, Slots: max(len(names), minSlots)}
 	if top > 0 {
 		c.Scale = "scale: " + m.format(top)
 	}
