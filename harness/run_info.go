@@ -4,12 +4,10 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"slices"
 
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
-	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/judge/facts"
 )
 
@@ -43,18 +41,6 @@ func newInfo(test Test, id string) RunInfo {
 	}
 	addRequests(&info)
 	return info
-}
-
-// redactInputs removes the secrets that the user has written into the command line or the plan.
-func redactInputs(info *RunInfo) {
-	written := secret.New()
-	info.Command = written.Redact(info.Command)
-	for _, texts := range []*[]string{&info.Argv, &info.Env} {
-		*texts = slices.Clone(*texts)
-		for i, text := range *texts {
-			(*texts)[i] = written.Redact(text)
-		}
-	}
 }
 
 // versions returns the versions of this program and of the modules in it, so that a result can be traced to its code.

@@ -248,3 +248,14 @@ type UnverifiedRead struct {
 	Request  string `json:"request,omitempty"`
 	Response string `json:"response,omitempty"`
 }
+
+// RedactInputs removes the secrets that the user has written into the command line or the plan.
+func (info *RunInfo) RedactInputs(redact func(string) string) {
+	info.Command = redact(info.Command)
+	for _, texts := range []*[]string{&info.Argv, &info.Env} {
+		*texts = slices.Clone(*texts)
+		for i, text := range *texts {
+			(*texts)[i] = redact(text)
+		}
+	}
+}

@@ -139,6 +139,15 @@ type Exposure struct {
 	ConcurrentOps   int
 	concurrentWrite bool
 	earlierWrite    bool
+	hasUnseenLoad   bool // the services are their own load, so the history has none of it
+}
+
+func exposuresIn(rec Record) []Exposure {
+	all := Exposures(rec.History)
+	for i := range all {
+		all[i].hasUnseenLoad = rec.Info.Tests != nil && rec.Info.Tests.HasNoLoad
+	}
+	return all
 }
 
 // Exposures returns the exposure of each strike.
@@ -178,7 +187,7 @@ func Exposures(h history.History) []Exposure {
 // unmetPrerequisite says why the damage of a strike could not have been seen, or returns "".
 func (e Exposure) unmetPrerequisite(s history.Strike) string {
 	switch needs := s.Prerequisites; {
-	case e.ConcurrentOps == 0:
+	case e.ConcurrentOps == 0 && !e.hasUnseenLoad:
 		return "no operation was in progress while the fault was active"
 	case needs.EarlierWrite && !e.earlierWrite:
 		return "no write had been acknowledged yet, so there was nothing to lose"

@@ -27,7 +27,7 @@ type Facts struct {
 func Of(rec Record) *Facts {
 	f := &Facts{Record: rec}
 	f.Counts = sync.OnceValue(func() Counts { return CountsOf(rec.History) })
-	f.Exposures = sync.OnceValue(func() []Exposure { return Exposures(rec.History) })
+	f.Exposures = sync.OnceValue(func() []Exposure { return exposuresIn(rec) })
 	f.Intact = sync.OnceValue(func() Record { return WithoutDamagedNodes(rec) })
 	f.Unanswered = sync.OnceValue(func() []*KeyReads { return keysWithoutResponse(rec) })
 	f.Idle = sync.OnceValue(f.idleness)

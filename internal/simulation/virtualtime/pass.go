@@ -80,6 +80,7 @@ func (l launcher) complete(ctx context.Context, p *pass) error {
 	info.Checkout = l.test.Checkout
 	info.Nemesis = l.test.Plan
 	info.Env = l.env
+	info.RedactInputs(secret.New().Redact)
 	info.Require = l.test.Require
 	info.Target = l.test.Target.Name() // only this process can resolve a version such as latest
 	info.Versions["binary"] = BuildID()

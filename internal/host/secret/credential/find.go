@@ -40,7 +40,6 @@ var forms = []form{
 	{"PASSWORD", regexp.MustCompile(`(?m)^\s*(?:requirepass|masterauth) +"?` + bare)},
 	// A user without a password is a key, as in Sentry's DSN. Other schemes have real users, whose names are short.
 	{"KEY", regexp.MustCompile(`https?://([^:/@\s\x00]{8,}):?@|://([^:/@\s\x00]{20,})@`)},
-	{"KEY", regexp.MustCompile(`[?&](?:key|code|auth)=([\w%.=/+-]{20,})`)},
 	// A host without a dot is a service of the project.
 	{"WEBHOOK", regexp.MustCompile(`https://[\w-]+\.[\w./-]+/(?:web)?hook(?:s|b2)?/([^\s\x00"']{8,})`)},
 	{"AUTHORIZATION", regexp.MustCompile(`(?i)authorization["']?\s*[:=]\s*["']?(?:[\w-]+(?: |%20))?` + bare)},

@@ -3,6 +3,7 @@ package credential
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // This file decides from a name whether its value is a secret.
@@ -24,6 +25,13 @@ var (
 	// harmlessField matches etcd's name for a cluster, and the tokens that order or paginate requests.
 	harmlessField = regexp.MustCompile(`(?i)(cluster|fenc(e|ing)|page|continuation|initial)[_.-]?token$`)
 
+	// doubtfulField matches the fields and the headers that are secret only if their value looks random.
+	doubtfulField = regexp.MustCompile(`(?i)(auth|key|code)$|^x-`)
+	// bundlerLogin matches the variables in which Bundler has the login for a host.
+	bundlerLogin = regexp.MustCompile(`^BUNDLE_\w+__[A-Z]{2,3}$`)
+
+	tokenValue    = regexp.MustCompile(`^[\w%=/+-]{16,}$`)
+	hexValue      = regexp.MustCompile(`^[[:xdigit:]]{20,}$`)
 	quantityValue = regexp.MustCompile(`^\d{1,5}[a-z]{0,2}$`)
 	switchValue   = regexp.MustCompile(`(?i)^(true|false|none|null|enabled|disabled|required|optional)$`)
 	// pathValue needs more than a leading slash, which one base64 password in 64 has too.
@@ -33,12 +41,19 @@ var (
 // InVariable reports whether the whole value of an environment variable is a secret.
 func InVariable(name, value string) bool {
 	isQualified := qualifiedName.MatchString(name) && !settingName.MatchString(name) && !quantityValue.MatchString(value)
-	isNamed := isQualified || secretVariable.MatchString(name)
+	isNamed := isQualified || secretVariable.MatchString(name) || bundlerLogin.MatchString(name)
 	return isNamed && name != "PWD" && !isSetting(value)
 }
 
 func inField(name, value string) bool {
-	return secretField.MatchString(name) && !harmlessField.MatchString(name) && !isSetting(value)
+	isNamed := secretField.MatchString(name) || doubtfulField.MatchString(name) && looksRandom(value)
+	return isNamed && !harmlessField.MatchString(name) && !isSetting(value)
+}
+
+func looksRandom(value string) bool {
+	hasBothCases := value != strings.ToLower(value) && value != strings.ToUpper(value)
+	isMixed := tokenValue.MatchString(value) && hasBothCases && strings.ContainsAny(value, "0123456789")
+	return isMixed || hexValue.MatchString(value)
 }
 
 func isSetting(value string) bool {
