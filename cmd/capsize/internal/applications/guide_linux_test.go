@@ -29,7 +29,7 @@ var guideSteps = []guideStep{
 	{
 		exit: exitcode.Violation, inContainers: true,
 		pattern: `✗ VIOLATION shop: the check "no order ships twice" failed with \d+ rows on db order_id \d+ .* ` +
-			`failed service fault browse order api .* db .* ■ hung .* worker .* \[✓ served\] ○ pending`,
+			`failed service fault browse order api .* db .* ■ hung .* worker stop \[✓ served\]`,
 	},
 	{pattern: "patching file app/worker.py patching file db/schema.sql"},
 	{pattern: `✓ VALID shop: no violations .* browse survives worker .* checks ✓ "no order ships twice" passed`},

@@ -24,7 +24,7 @@ var verdictCases = []verdictCase{
 	{plan: "bulkhead", exit: exitcode.Violation, says: []string{"after pause:db healed", "429", "without faults had no such effect"}, hasFix: true},
 	{plan: "stock", exit: exitcode.Unknown, says: []string{"changes even without faults", "sold out"}},
 	{plan: "timer", variables: "TIMER=150", exit: exitcode.Violation, says: []string{"recovered only 2 min", "with and without the load"}},
-	{plan: "mails", exit: exitcode.Violation, says: []string{"first failed after kill:worker"}, hasFix: true},
+	{plan: "mails", exit: exitcode.Violation, says: []string{"first failed after", ":worker at"}, hasFix: true},
 	{plan: "folded", exit: exitcode.Usage, says: []string{`"order: |"`}},
 
 	{plan: "poisoned", exit: exitcode.Violation, says: []string{"recovered only in part"}, hasFix: true},
