@@ -16,8 +16,9 @@ func newInfo(test Test, id string) RunInfo {
 	info := RunInfo{
 		Schema: record.RunSchema, ID: id, Status: "running", Started: test.Now(), Argv: test.Argv, Repro: test.Repro,
 		Target: test.Target.Name(), Workload: test.Workload.Name, Nemesis: test.Plan, Concurrency: test.Concurrency,
-		Runtime: test.Runtime, Image: test.Image, Env: test.Env, Rate: test.Rate, Keys: test.Keys, TimeLimit: test.TimeLimit,
-		OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning, Options: record.OptionsIn(test.Target.Name()),
+		Runtime: test.Runtime, Image: test.Image, Env: test.Env, Rate: test.Rate, Keys: test.Keys,
+		TimeLimit: test.TimeLimit, OpTimeout: test.OpTimeout, Seed: test.Seed, Tuning: test.Tuning,
+		Options:  record.OptionsIn(test.Target.Name()),
 		Promises: self.Promises, Command: self.Command, Bug: self.Bug, Kinds: test.Workload.Kinds, Versions: versions(), Require: test.Require,
 		Accesses:         consistency.AccessesOf(test.Workload.Checker),
 		Application:      self.Application,

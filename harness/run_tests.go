@@ -96,9 +96,10 @@ func (r *run) confirmPauses() {
 			return
 		case node := <-r.quiet.waiting:
 			if pollUntil(r.lost, isHealed) {
-				confirm := []string{"/bin/sh", "-c", "echo >" + project.SDKHealed}
-				// If this fails, the program gives up waiting by itself.
-				_, _ = r.executor.execute(r.lost, testcommand.Command{Name: "end of the faults", Node: node, Args: confirm})
+				confirm := testcommand.Command{
+					Name: "end of the faults", Node: node, Args: []string{"/bin/sh", "-c", "echo >" + project.SDKHealed},
+				}
+				_, _ = r.executor.execute(r.lost, confirm) // if this fails, the program gives up waiting by itself
 			}
 		}
 	}

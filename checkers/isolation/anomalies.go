@@ -52,8 +52,9 @@ func Vocabulary() []checkers.Term {
 		{Name: lostUpdate, Means: "two transactions read the same version of a key and both modified it"},
 		{Name: readSkew, Means: "a transaction read one key before an update and another key after it (G-single)"},
 		{Name: longFork, Means: "readers observed independent writes in opposite orders (G-nonadjacent)"},
-		{Name: writeSkew, Means: "two or more transactions each read data that another one then changed, and all committed. " +
-			"Each may have kept a rule, such as that x or y stays 1, which they broke together (G2-item)"},
+		{Name: writeSkew, Means: "two or more transactions each read data that another one then changed, " +
+			"and all committed. Each may have kept a rule, such as that x or y stays 1, " +
+			"which they broke together (G2-item)"},
 		{Name: lostWrite, Means: "an acknowledged write is missing from the final reads"},
 		{Name: staleRead, Means: "a transaction missed a write that had committed before the transaction began"},
 		{Name: realTimeViolation, Means: "transactions took effect in an order that contradicts their real-time order"},

@@ -34,8 +34,9 @@ func withinMemory(ctx context.Context, megabytes int64, work func(context.Contex
 		}
 		if metrics.Read(live); int64(live[0].Value.Uint64()) > limit {
 			return advice.Error{
-				Err: fmt.Errorf("%w: the history and its check need more than the %d MB of --check-memory", errNoVerdict, megabytes),
-				Do:  "raise --check-memory, or remove the flag",
+				Err: fmt.Errorf("%w: the history and its check need more than the %d MB of --check-memory",
+					errNoVerdict, megabytes),
+				Do: "raise --check-memory, or remove the flag",
 			}
 		}
 	}

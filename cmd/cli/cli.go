@@ -213,7 +213,8 @@ func (a *app) complain(err error) int {
 	if errors.Is(err, harness.ErrRefused) {
 		code = ExitUsage
 	}
-	if errors.Is(err, pool.ErrOutOfMemory) || errors.Is(err, errNoVerdict) || errors.Is(err, investigate.ErrNotIdentical) {
+	if errors.Is(err, pool.ErrOutOfMemory) || errors.Is(err, errNoVerdict) ||
+		errors.Is(err, investigate.ErrNotIdentical) {
 		code = ExitUnknown
 	}
 	if errors.Is(err, context.Canceled) {

@@ -24,7 +24,8 @@ func TestTheCommandsOfANightFindItsFailures(t *testing.T) {
 		output, _ := cmd.CombinedOutput()
 		return cmd.ProcessState.ExitCode(), string(output)
 	}
-	const night = "capsize nightly lww --require linearizable --nemesis partition --runtime simulation --time-limit 2s --rate 200 --runs 1"
+	const night = "capsize nightly lww --require linearizable --nemesis partition " +
+		"--runtime simulation --time-limit 2s --rate 200 --runs 1"
 	if exit, said := run(night + "; " + night); exit > cli.ExitViolation {
 		t.Fatalf("exit code %d:\n%s", exit, said)
 	}
@@ -34,7 +35,8 @@ func TestTheCommandsOfANightFindItsFailures(t *testing.T) {
 	}
 
 	var commands []string
-	for _, found := range regexp.MustCompile(`<code>(capsize (?:run|repro) [^<]*)`).FindAllStringSubmatch(string(page), -1) {
+	printed := regexp.MustCompile(`<code>(capsize (?:run|repro) [^<]*)`)
+	for _, found := range printed.FindAllStringSubmatch(string(page), -1) {
 		commands = append(commands, html.UnescapeString(found[1]))
 	}
 	if !slices.ContainsFunc(commands, func(c string) bool { return strings.HasPrefix(c, "capsize repro") }) {

@@ -51,7 +51,7 @@ func (h *guesser) takeKeys(told bool) error {
 	return nil
 }
 
-// nestSwaps turns each compare-and-set of the form [key old new] into [key [old new]]. It reports whether there was one.
+// nestSwaps turns each compare-and-set of the form [key old new] into [key [old new]], and reports whether it did.
 func (h *guesser) nestSwaps() bool {
 	nested := func(value any) (any, bool) {
 		switch flat := value.(type) {

@@ -131,8 +131,8 @@ func (k *EventKind) UnmarshalText(text []byte) error {
 	case NodeLeads, NodeStarted, NodeStopped, NodeCrashed, NodeKilled, NodeLogged, NodeApplied, NodeRemoved, Reached, Stalled, Noticed,
 		NodeUpgraded, NodeStarting, WaitsByClock, DiskFull, ClientFailed, LogUnread, Unsimulated, CallRefused, NodeThreaded, ChildCrashed,
 		StateOutsideDisk, MembersUnused, NodeLags, StepOmitted, WritesDeferred, ReplicasInSync, ReplicasRepaired, WritesSynced,
-		SettingSeen, AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, QuietRequested, TestFailed,
-		FaultsPaused, FaultsResumed:
+		SettingSeen, AssertionFailed, AssertionHeld, AssertionDeclared, MarkerDeclared, AssertionsLost, QuietRequested,
+		TestFailed, FaultsPaused, FaultsResumed:
 		return nil
 	}
 	return fmt.Errorf("unknown event kind %q", text)

@@ -30,6 +30,6 @@
 // Unlike in a real outage, a published port accepts connections while its node is down. [nodes.Node.DialPort] therefore refuses to
 // connect to a node that is down.
 //
-// No container sees the host's files, and only a service of a Compose project can gain privileges, as through sudo. A node can
-// reach only its cluster.
+// No container sees the host's files, and only a service of a Compose project can gain privileges, as through
+// sudo. A node can reach only its cluster.
 package containers

@@ -130,7 +130,8 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			// The engine resolves the cluster's names itself, and would pass all others to the host's resolver.
 			host.DNS = []netip.Addr{server.Resolver}
 			host.DNSSearch = []string{"."} // instead of the host's domains
-			if d.Env.ClocksShift {         // the agent changes the memory of processes of other users, whose orphans come here
+
+			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
 				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
 			}
 			host.ReadonlyRootfs = !d.Env.NodesMove // the agent then rewrites /etc/hosts, which the processes share

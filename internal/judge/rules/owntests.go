@@ -76,7 +76,8 @@ var assertionsCompiledIn = &Rule{
 	Stage: Require,
 	Only:  ownTests,
 	Doc: "No executable may depend on an SDK whose assertions are compiled out. capsize examines each service's own program, and the " +
-		"files in /opt/antithesis. It leaves out the programs of known datastores, which their vendors build that way. " +
+		"files in /opt/antithesis. It leaves out the programs of known datastores, " +
+		"which their vendors build that way. " +
 		"Such a file in /usr/local/bin gets only a note, because it may be a tool for debugging.",
 	Remedy: remedy.Textf("build Go programs without the tag no_antithesis_sdk, or with enable_antithesis_sdk for a default-no-op release, " +
 		`and Rust programs with the SDK's feature "full"`),
@@ -86,7 +87,8 @@ var assertionsCompiledIn = &Rule{
 			p.Doubt("the SDK's assertions are compiled out of %s", prose.Listed(files, 2))
 		}
 		if tools := p.Info.ToolsWithoutAssertions; len(tools) > 0 {
-			p.Note("if a test runs %s, its assertions are missing, because they are compiled out", prose.Listed(tools, 2))
+			p.Note("if a test runs %s, its assertions are missing, because they are compiled out",
+				prose.Listed(tools, 2))
 		}
 	},
 }
@@ -110,9 +112,10 @@ var testsChecked = &Rule{
 	ID:    "tests-checked",
 	Stage: Require,
 	Only:  ownTests,
-	Doc: "The load must have worked: one of its commands has succeeded, or an Always assertion has held in a service that " +
-		"runs them. If the template has no such command, any service counts. Something must also have been checked: " +
-		"an Always assertion has held since the load began, or a singleton, eventually or finally command has succeeded.",
+	Doc: "The load must have worked: one of its commands has succeeded, or an Always assertion has held in a " +
+		"service that runs them. If the template has no such command, any service counts. Something must also have " +
+		"been checked: an Always assertion has held since the load began, or a singleton, eventually or finally " +
+		"command has succeeded.",
 	Remedy:    remedy.Textf("let a command state an Always assertion, or add a finally command that checks the system"),
 	Condition: &Condition{Stored: "the tests checked something", Cause: cause.FewOperations, Advice: OwnRemedy},
 	Apply: func(p *Pass) {
@@ -123,13 +126,16 @@ var testsChecked = &Rule{
 		}
 		// The driver may be the own program of a service, beside a command that only keeps the faults going.
 		isFromDriver := func(e record.Event) bool {
-			ranThere := func(op history.Pair) bool { return op.Node == e.Node && testcommand.Name(op.Key).Kind().IsLoad() }
+			ranThere := func(op history.Pair) bool {
+				return op.Node == e.Node && testcommand.Name(op.Key).Kind().IsLoad()
+			}
 			return e.Kind == record.AssertionHeld && e.At >= 0 && slices.ContainsFunc(p.History.Pairs, ranThere)
 		}
+		hasLoadWorked := hasSucceeded(testcommand.Kind.IsLoad) || slices.ContainsFunc(p.Events, isFromDriver)
 		switch held := facts.AssertionsHeld(p.Events); {
 		case p.Info.Tests.HasNoLoad && held == 0:
 			p.Doubt("no command ran during the faults, and no service evaluated an Always assertion")
-		case !p.Info.Tests.HasNoLoad && !hasSucceeded(testcommand.Kind.IsLoad) && !slices.ContainsFunc(p.Events, isFromDriver):
+		case !p.Info.Tests.HasNoLoad && !hasLoadWorked:
 			p.Doubt("no command of the load succeeded")
 		case held > 0:
 			p.Met("%s held", prose.Counted(held, "assertion"))

@@ -105,7 +105,8 @@ func TestAListedSymptomIsNotNewWhenItComesAlone(t *testing.T) {
 	first := nightWith(1, 1, proved(lost, []int{1}), proved("stale read", []int{2, 1}))
 	alone := nightWith(2, 1, proved("stale read", []int{2}))
 	wantLast(t, State{}, exitcode.Valid, oneKnown, first, alone)
-	wantLast(t, State{}, exitcode.Violation, "First seen in db: stale read.", nightWith(1, 1, proved(lost, []int{1})), alone)
+	withoutSymptom := nightWith(1, 1, proved(lost, []int{1}))
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: stale read.", withoutSymptom, alone)
 }
 
 func TestAnIdentityHasNoRemainsOfAPrefix(t *testing.T) {

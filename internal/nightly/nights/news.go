@@ -47,10 +47,12 @@ func (c *comparison) reportedAsSymptom(key outcomeKey) (runs []*Run) {
 	isListed := func(o Observation) bool {
 		// An outage while a node stays down says nothing about one without that cause.
 		isAboutData := o.Guarantee != harness.Recovers
-		return o.Identity == key.identity && isAboutData && c.known.episodes[scope{outcomeKey{key.target, o.SymptomOf}, ""}] != nil
+		failure := scope{outcomeKey{key.target, o.SymptomOf}, ""}
+		return o.Identity == key.identity && isAboutData && c.known.episodes[failure] != nil
 	}
 	for i := range c.before {
-		if r := &c.before[i]; r.Target == key.target && !c.isFresh(r) && slices.ContainsFunc(r.Observations(), isListed) {
+		r := &c.before[i]
+		if r.Target == key.target && !c.isFresh(r) && slices.ContainsFunc(r.Observations(), isListed) {
 			runs = append(runs, r)
 		}
 	}

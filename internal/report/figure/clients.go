@@ -201,8 +201,10 @@ func (p *ClientsPicture) frame(in Input, node string, top int, axis Axis) {
 		hit := slices.ContainsFunc(f.Nodes, func(n string) bool { return n == node || !in.Info.Roles.Serves(n) })
 		from, to := clientCells*axis.Fraction(f.StartMS), clientCells*axis.Fraction(HealTime(f, axis.loadEnd))
 		if from < to && hit {
-			p.Faults = append(p.Faults, Rectangle{layout.Coordinate(from), fmt.Sprint(top - 1), layout.Coordinate(to - from),
-				fmt.Sprint(p.Height - top + 1), len(f.OneWay) > 0})
+			p.Faults = append(p.Faults, Rectangle{
+				layout.Coordinate(from), fmt.Sprint(top - 1), layout.Coordinate(to - from),
+				fmt.Sprint(p.Height - top + 1), len(f.OneWay) > 0,
+			})
 		}
 	}
 }

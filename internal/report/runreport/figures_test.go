@@ -40,7 +40,8 @@ func generatedShop(t *testing.T, rng *rand.Rand) (rec harness.Recorded, idle tim
 	}
 	rec.Info.LoadEnd += idle
 	for i, name := range []string{"pause:db", "move:db"}[:rng.IntN(3)] {
-		rec.History.Strikes = append(rec.History.Strikes, history.Strike{ID: 10 + i, Fault: name, State: history.Planned})
+		planned := history.Strike{ID: 10 + i, Fault: name, State: history.Planned}
+		rec.History.Strikes = append(rec.History.Strikes, planned)
 	}
 	return rec, idle
 }

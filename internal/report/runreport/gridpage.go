@@ -116,8 +116,8 @@ func momentOf(in figure.Input, row impact.Row, c impact.Cell, request string) gr
 
 // cellSentences gives the evidence behind a cell.
 func cellSentences(c impact.Cell, request string) string {
-	sent := c.Sent + c.Late
-	sentences := []string{fmt.Sprintf("%s of %s succeeded in that time", prose.Number(c.Served), prose.Counted(sent, request+" request"))}
+	sent := prose.Counted(c.Sent+c.Late, request+" request")
+	sentences := []string{fmt.Sprintf("%s of %s succeeded in that time", prose.Number(c.Served), sent)}
 	switch c.Outcome {
 	case impact.Served, impact.Slow:
 		sentences[0] += ", typically in " + prose.HowLong(c.Median)

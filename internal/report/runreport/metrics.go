@@ -251,7 +251,8 @@ func (m Measurement) outageReading() Reading {
 	case downtimeMS <= m.outage.LengthMS+partialSlackMS:
 		return outage
 	case m.othersDowntime(FailoverPart) > MinAvailability:
-		return Reading{Text: ">" + layout.Span(downtimeMS), Detail: UntilHealed + ", for most clients", value: math.Inf(1)}
+		const detail = UntilHealed + ", for most clients"
+		return Reading{Text: ">" + layout.Span(downtimeMS), Detail: detail, value: math.Inf(1)}
 	}
 	return Reading{Text: layout.Span(downtimeMS), Detail: "on average; some writes after " + outage.Text, value: downtimeMS}
 }
@@ -288,7 +289,7 @@ func (s Service) meanFaultLength() float64 {
 }
 
 // longestWriteOutage returns the longest outage that results.json has for the faults, or nil if no fault spared a node
-// with clients. A brief fault whose outage lasted until its heal does not outweigh a longer outage that ended by itself.
+// with clients. A brief fault whose outage lasted until its heal does not outweigh a longer outage that has ended.
 func (s Service) longestWriteOutage() (longest *record.WriteOutage) {
 	for _, f := range s.Faults {
 		outage := f.Served.Outage
@@ -309,7 +310,8 @@ func (s Service) longestWriteOutage() (longest *record.WriteOutage) {
 // It is infinite if that lasted until the heal.
 func WriteGap(f record.FaultResult) float64 { return *cmp.Or(f.OthersWriteMS, new(math.Inf(1))) }
 
-// LongestWriteGap returns the greatest [WriteGap] among some faults. It is unknown if no fault spared a node with clients.
+// LongestWriteGap returns the greatest [WriteGap] among some faults. It is unknown if no fault spared a node
+// with clients.
 func LongestWriteGap(faults []record.FaultResult) (ms float64, known bool) {
 	for _, f := range faults {
 		if f.NoAnswer.Others != nil {

@@ -83,7 +83,8 @@ func tell(f harness.Finding, r harness.Results, leaders []figure.Leadership) sto
 	f = figure.WithEarlierFaults(f, r.Faults)
 	rows, omitted := figure.TimelineOf(f, r, figure.LeaderRows(f, r.Faults, leaders, figure.MaxExampleLeaders), figure.MaxDrawnOps)
 	s.ID, s.At, s.Rows, s.Brief = op.Index, op.CallMS, rows, clipSentences(cmp.Or(s.Why, s.Title), 240)
-	s.IsWorst = slices.ContainsFunc(f.Proofs, func(p consistency.Proof) bool { return p.IsWorst && p.Wrong == op.Index })
+	isWorst := func(p consistency.Proof) bool { return p.IsWorst && p.Wrong == op.Index }
+	s.IsWorst = slices.ContainsFunc(f.Proofs, isWorst)
 	s.Keys = strings.Split(keysOf(op), "\t")
 	if omitted > 0 {
 		s.Why += " " + figure.OmittedText(omitted) + "."

@@ -126,9 +126,10 @@ func (s *Subject) begin(initial string) (err error) {
 	if initial == "" {
 		// The flag cannot name every value: "1" would be the number.
 		if value := checkers.SuggestInitial(s.certain()); value != nil && parseInitial(fmt.Sprint(value)) == value {
-			// This can overturn the verdict, and a screen may have room only for the first notes.
-			s.History.Notes = slices.Insert(s.History.Notes, 0, fmt.Sprintf("the first reads returned %v before any operation had tried "+
-				"to write that value; if it is the initial value, add --initial %s", value, layout.Quoted(fmt.Sprint(value))))
+			note := fmt.Sprintf("the first reads returned %v before any operation had tried to write that value; "+
+				"if it is the initial value, add --initial %s", value, layout.Quoted(fmt.Sprint(value)))
+			// It can overturn the verdict, and a screen may have room only for the first notes.
+			s.History.Notes = slices.Insert(s.History.Notes, 0, note)
 		}
 		return nil
 	}

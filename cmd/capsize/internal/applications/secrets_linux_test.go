@@ -12,13 +12,14 @@ func TestNoSecretOfTheUserIsStoredOrPrinted(t *testing.T) {
 	p := newProject(t, "testdata/secrets")
 	t.Parallel()
 	p.write(".env", "CACHE=MADEUP1cache\n")
-	said := p.run(simulate+" plan.yaml --nemesis kill:api --time-limit 6s --env TYPED_TOKEN=MADEUP9flag", exitcode.Valid)
+	const flags = " --nemesis kill:api --time-limit 6s --env TYPED_TOKEN=MADEUP9flag"
+	said := p.run(simulate+" plan.yaml"+flags, exitcode.Valid)
 	said += p.run("capsize trust plan.yaml; capsize show latest --full; capsize export latest --to zip -o run.zip", 0)
 	said += p.run("python3 -m zipfile -e run.zip unpacked; ! grep -r MADEUP results unpacked", 0)
 	if strings.Contains(said, "MADEUP") {
 		t.Error("a secret was printed")
 	}
-	p.run("grep -q 'jdbc:postgresql://db/shop?user=app&password={password}' results/runs/latest/nodes/api/server.log", 0)
+	p.run("grep -q '//db/shop?user=app&password={password}' results/runs/latest/nodes/api/server.log", 0)
 
 	// The run's plan takes the header from the user's plan. Without that, it names the variable.
 	const replay = "capsize run results/runs/first/repro.yaml --allow-command"

@@ -8,11 +8,12 @@ import (
 
 func TestWhichVariablesHoldSecrets(t *testing.T) {
 	for want, variables := range map[bool]string{
-		true: `DB_PW=hunter SECRET_KEY_BASE=0a1b2c3d PASSWORD_2=1234 PGPASSWORD_SUPERUSER=hunter APIKEY=hunter db.passphrase=hunter
-			DB_PASS_PROD=hunter BUNDLE_GEMS__EXAMPLE__COM=a:b BACKUP_PASSWORD=/example+backup+secret= DB_PASSWORD=/Zk3/q8Xw TLS_KEY=/k3Zq8Xw`,
-		false: `PASSWORD_FILE=db.txt DB_PASSWORD=/run/secrets/db TLS_KEY=./certs/a.key PWD=/shop ALLOW_EMPTY_PASSWORD=true AUTH=none
-			PASSWORD_ENCRYPTION=scram-sha-256 TOKEN_TTL=604800 PASSWORD_ROUNDS=4096 HOST_AUTH_METHOD=trust KEY_PREFIX=shop MONKEY=banana
-			PASSIVE_NODE=backup TOKENIZER=simple`,
+		true: `DB_PW=hunter SECRET_KEY_BASE=0a1b2c3d PASSWORD_2=1234 PGPASSWORD_SUPERUSER=hunter APIKEY=hunter
+			db.passphrase=hunter DB_PASS_PROD=hunter BUNDLE_GEMS__EXAMPLE__COM=a:b
+			BACKUP_PASSWORD=/example+backup+secret= DB_PASSWORD=/Zk3/q8Xw TLS_KEY=/k3Zq8Xw`,
+		false: `PASSWORD_FILE=db.txt DB_PASSWORD=/run/secrets/db TLS_KEY=./certs/a.key PWD=/shop AUTH=none
+			ALLOW_EMPTY_PASSWORD=true PASSWORD_ENCRYPTION=scram-sha-256 TOKEN_TTL=604800 PASSWORD_ROUNDS=4096
+			HOST_AUTH_METHOD=trust KEY_PREFIX=shop MONKEY=banana PASSIVE_NODE=backup TOKENIZER=simple`,
 	} {
 		for variable := range strings.FieldsSeq(variables) {
 			if name, value, _ := strings.Cut(variable, "="); InVariable(name, value) != want {

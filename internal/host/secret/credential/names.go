@@ -10,8 +10,8 @@ import (
 
 var (
 	// secretVariable matches a name that ends in a word for a secret, or in such a word and a number.
-	secretVariable = regexp.MustCompile(`(?i)(pass(words?|wd|phrase)?|pwd?|secret|token|cookie|auth|credentials?|salt|` +
-		`([_.-]|api|access|secret|private|master)key)[_.-]?\d*$`)
+	secretVariable = regexp.MustCompile(`(?i)(pass(words?|wd|phrase)?|pwd?|secret|token|cookie|auth|` +
+		`credentials?|salt|([_.-]|api|access|secret|private|master)key)[_.-]?\d*$`)
 	// qualifiedName matches a name in which other words follow, such as SECRET_KEY_BASE.
 	qualifiedName = regexp.MustCompile(`(?i)(password|passwd|secret|(^|[_.-])(pass|pwd?|token|api_?key))[_.-]`)
 	// settingName matches the qualified names that are about a secret, such as PASSWORD_FILE.
@@ -40,7 +40,8 @@ var (
 
 // InVariable reports whether the whole value of an environment variable is a secret.
 func InVariable(name, value string) bool {
-	isQualified := qualifiedName.MatchString(name) && !settingName.MatchString(name) && !quantityValue.MatchString(value)
+	isAboutSecret := settingName.MatchString(name) || quantityValue.MatchString(value)
+	isQualified := qualifiedName.MatchString(name) && !isAboutSecret
 	isNamed := isQualified || secretVariable.MatchString(name) || bundlerLogin.MatchString(name)
 	return isNamed && name != "PWD" && !isSetting(value)
 }
