@@ -189,7 +189,7 @@ func TestAskingPages(t *testing.T) {
 		t.Fatal(err)
 	}
 	ask("night", night.String(), func(t tab) {
-		t.click(".grid .known")
+		t.click(`.grid .wrong[href="#night0"]`) // that night was the first to have the failure
 		t.sees("#night0", "stale reads under partition")
 	})
 }
