@@ -122,3 +122,11 @@ func TestAnIdentityHasNoRemainsOfAPrefix(t *testing.T) {
 		t.Errorf("a stored line has %+v", old.Observations())
 	}
 }
+
+func TestAFindingWithoutABetterNameIsASymptom(t *testing.T) {
+	loss, unnamed := proved(lost, []int{1}), proved("non-linearizable", []int{7})
+	unnamed.Guarantee = harness.Linearizable
+	first := nightWith(1, 1, loss)
+	wantLast(t, State{}, exitcode.Valid, oneKnown, first, nightWith(2, 1, loss, unnamed))
+	wantLast(t, State{}, exitcode.Violation, "First seen in db: non-linearizable.", first, nightWith(2, 1, unnamed))
+}

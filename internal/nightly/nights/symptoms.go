@@ -1,6 +1,7 @@
 package nights
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -19,7 +20,7 @@ func failuresBehind(findings []harness.Finding) []Identity {
 		}
 
 		failure := IdentityOf(f)
-		if worse := restsOn(f, blamed); worse != "" && worse != failure {
+		if worse := cmp.Or(restsOn(f, blamed), explanationOf(f, findings[:i])); worse != "" && worse != failure {
 			behind[i] = worse
 			failure = worse
 		}
@@ -46,6 +47,16 @@ func restsOn(f harness.Finding, blamed map[int]Identity) Identity {
 		return ""
 	}
 	return failureIn(exampleOperations(f))
+}
+
+// explanationOf returns the worst failure of the same check, if a finding says only that a guarantee does not hold, as
+// "non-linearizable" does. A checker reports that for the operations to which it could not give a better name.
+func explanationOf(f harness.Finding, worse []harness.Finding) Identity {
+	at := slices.IndexFunc(worse, func(other harness.Finding) bool { return other.Check == f.Check })
+	if f.Name != "non-"+string(f.Guarantee) || at < 0 {
+		return ""
+	}
+	return IdentityOf(worse[at])
 }
 
 // wrongOperations returns the operations that a finding blames. A cycle blames all of its operations.
