@@ -45,16 +45,20 @@ func sorted(claims []Claim, rec facts.Record) []Claim {
 	return claims
 }
 
-// classOf is lower for a violation than for any other finding. Among those, it is lower for lost data, and for a
-// violation that outlasts the run, which is the likely cause of the others.
+// classOf is lower for a violation than for any other finding, and among both lower for lost data. Replicas that still
+// differ precede the other violations, whose likely cause they are, and so does an ignored condition.
 func classOf(c Claim) int {
-	class := 0
-	if !facts.IsViolation(&c.Finding) {
-		class = 2
+	isViolation := facts.IsViolation(&c.Finding)
+	isLoss := c.Guarantee == consistency.Durable
+	switch {
+	case isViolation && (isLoss || c.Rule == ignoredCondition):
+		return 0
+	case isViolation && c.Name == consistency.Divergence:
+		return 1
+	case isViolation:
+		return 2
+	case isLoss:
+		return 3
 	}
-	isLasting := class == 0 && (c.Name == consistency.Divergence || c.Rule == ignoredCondition)
-	if c.Guarantee != consistency.Durable && !isLasting {
-		class++
-	}
-	return class
+	return 4
 }

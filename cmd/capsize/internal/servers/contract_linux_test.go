@@ -45,7 +45,7 @@ func TestServersThatLackOperations(t *testing.T) {
 	run("the condition is ignored", func(p project) {
 		server := "--speaks http" + partial + "no-query"
 		p.typed(contractRun+"--runs 2 "+server, 1, "2 of 2 runs")
-		p.typed("capsize show latest", 0, "accepted a compare-and-set")
+		p.typed("capsize show latest", 1, "accepted a compare-and-set")
 		p.typed(contractRun+"--without cas "+server, 0)
 	})
 	run("errors have status 200", func(p project) {
