@@ -45,9 +45,7 @@ same as for capsize run.`,
   capsize check elle/histories/list-append.json`,
 		Args: takes(1, 1, "needs one history file or run", "latest", "FILE"),
 		RunE: func(c *cobra.Command, args []string) error {
-			return withinMemory(c.Context(), r.megabytes, func(ctx context.Context) error {
-				return a.check(ctx, args[0], r, o, save)
-			})
+			return a.check(c.Context(), args[0], r, o, save)
 		},
 		ValidArgsFunction: a.completeRuns(&o),
 	}

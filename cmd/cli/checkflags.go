@@ -2,6 +2,9 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -161,11 +164,28 @@ func formatNames() []string {
 	return slice.Map(history.Formats(), func(f history.Format) string { return f.Name })
 }
 
-// boundMemory makes a command that checks histories fail with a clear error before it runs out of memory.
+// boundMemory makes a command that checks histories fail with a clear error before it runs out of memory, or exceeds
+// --check-memory. A checker's budget covers only its search, whereas this also covers the history itself.
 func boundMemory(c *cobra.Command) {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		return pool.WithinMemory(pool.DefaultMemory(), func() error { return run(c, args) })
+		check := func() error { return run(c, args) }
+		megabytes, _ := c.Flags().GetInt64("check-memory") // it is 0 for a command without the flag
+		const ownMegabytes = 32                            // of the program before it reads anything
+		limit := (megabytes + ownMegabytes) << 20
+		if megabytes <= 0 || limit >= pool.DefaultMemory() {
+			return pool.WithinMemory(pool.DefaultMemory(), check)
+		}
+
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(megabytes << 20)) // garbage would take as much again
+		err := pool.WithinMemory(limit, check)
+		if errors.Is(err, pool.ErrOutOfMemory) {
+			return advice.Error{
+				Err: fmt.Errorf("%w: it needs more than the %d MB of --check-memory", pool.ErrOutOfMemory, megabytes),
+				Do:  "raise --check-memory, or remove the flag",
+			}
+		}
+		return err
 	}
 }
 

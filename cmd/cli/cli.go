@@ -204,17 +204,13 @@ func commandNames(root *cobra.Command) []string {
 // exitCode returns the exit code for the results, which is the one in the reports.
 func exitCode(res harness.Results) int { return layout.OutcomeOf(res).Exit }
 
-// errNoVerdict is wrapped by an error whose exit code is that of an unknown verdict.
-var errNoVerdict = errors.New("there is no verdict")
-
 // complain prints an error and returns its exit code.
 func (a *app) complain(err error) int {
 	code := ExitEnvironment
 	if errors.Is(err, harness.ErrRefused) {
 		code = ExitUsage
 	}
-	if errors.Is(err, pool.ErrOutOfMemory) || errors.Is(err, errNoVerdict) ||
-		errors.Is(err, investigate.ErrNotIdentical) {
+	if errors.Is(err, pool.ErrOutOfMemory) || errors.Is(err, investigate.ErrNotIdentical) {
 		code = ExitUnknown
 	}
 	if errors.Is(err, context.Canceled) {
