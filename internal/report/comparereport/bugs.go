@@ -59,12 +59,12 @@ func (b Bug) text() string {
 	return layout.Clean(b.Title+". Conditions: "+b.Conditions+". Seen in "+prose.And(b.Versions)+" ("+observed+").", layout.MaxSentenceLength)
 }
 
-// bugRow describes a bug. Its page is not a link, because the reader may have no copy of the manual.
-type bugRow struct{ Text, Page string }
+// bugRow describes a bug. Its link leads to the repository, because the reader may have no copy of the manual.
+type bugRow struct{ Text, Page, Link string }
 
 func bugRows(bugs []Bug) (rows []bugRow) {
 	for _, b := range bugs {
-		rows = append(rows, bugRow{b.text(), layout.Clean(b.Page, 300)})
+		rows = append(rows, bugRow{b.text(), layout.Clean(b.Page, 300), layout.AddressOfPage(b.Page)})
 	}
 	return rows
 }

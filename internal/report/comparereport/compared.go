@@ -121,7 +121,8 @@ type Compared struct {
 	assessed    correctness.Assessment
 	position    int // in the order in which the targets were given, counted from 1
 	hasRoles    bool
-	inMemory    bool // its disks were in memory, so an fsync cost nothing
+	ranAs       string // the target with the options that the comparison has added, if there are any
+	inMemory    bool   // its disks were in memory, so an fsync cost nothing
 	outcomes    runcount.Tally
 }
 
@@ -142,6 +143,9 @@ func (c *Compared) Add(in figure.Input) {
 		c.Versions = in.Info.Versions
 		c.Settings = settingsIn(in.Events)
 		c.hasRoles = len(in.Info.Roles) > 0
+		if strings.HasPrefix(in.Info.Target, c.Target+",") {
+			c.ranAs = in.Info.Target
+		}
 		c.inMemory = in.Info.Runtime == harness.NativeRuntime
 		c.Simulated = in.Info.Runtime == harness.VirtualRuntime
 	}

@@ -21,6 +21,7 @@ type comparedRow struct {
 	StoryLink                string // to the run that the story is about
 	Needs, Notes             string
 	Conditions, Overrides    string
+	RanAs                    string
 	Searched, SearchCommand  string
 	Trials                   []trialRow
 	Broken                   bool // a promise
@@ -65,6 +66,7 @@ func (c *Comparison) row(t *Compared) comparedRow {
 		Searched: t.Search.text(),
 		Mark:     t.mark(), Story: t.story(), StoryLink: c.href(t.toldFolder),
 		Broken: t.told != nil && t.told.Promised, Source: layout.Clean(t.Source, 200),
+		RanAs: layout.Clean(t.ranAs, layout.MaxSentenceLength),
 		Needs: t.needsText(), Conditions: layout.Clean(t.Conditions, layout.MaxSentenceLength), Overrides: runreport.OverridesText(t.Overrides),
 		Trials: c.trialRows(t), Figures: c.figures(t),
 		Regions: runreport.RegionRows(t.Regions), RegionsLink: c.metricLink(t.Metrics[runreport.MetricWriteLatency]).Href,
@@ -144,6 +146,9 @@ func (r *comparedRow) setupText() (sentences []string) {
 	}
 	if r.Conditions != "" {
 		sentences = append(sentences, r.Conditions)
+	}
+	if r.RanAs != "" {
+		sentences = append(sentences, "It ran as "+r.RanAs+".")
 	}
 	if r.Overrides != "" {
 		sentences = append(sentences, "Non-default settings: "+r.Overrides+".")

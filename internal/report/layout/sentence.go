@@ -50,11 +50,15 @@ func BugNoteOf(bug record.BugReference) *BugNote {
 	if bug.Title == "" {
 		return nil
 	}
-	address := bug.Page
-	if strings.HasPrefix(address, "docs/") {
-		address = reference.Repository + address
+	return &BugNote{Title: Clean(bug.Title, 200), Page: Clean(bug.Page, 300), Link: AddressOfPage(bug.Page)}
+}
+
+// AddressOfPage is [WebAddress] for a text that may also be the path of a page of the manual.
+func AddressOfPage(page string) string {
+	if strings.HasPrefix(page, "docs/") {
+		page = reference.Repository + page
 	}
-	return &BugNote{Title: Clean(bug.Title, 200), Page: Clean(bug.Page, 300), Link: WebAddress(address)}
+	return WebAddress(page)
 }
 
 // WebAddress returns a text if it is an https address that is safe in HTML and in Markdown, and otherwise "".

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/report/reporttest"
 	"github.com/capsize-dev/capsize/internal/text/prose"
+	"github.com/capsize-dev/capsize/workloads"
 )
 
 // generatedShop returns a run in which all requests fail during some kills of db. After those, the load rests for a
@@ -113,5 +115,52 @@ func TestABriefLastFaultDoesNotReplaceTheLongestOutage(t *testing.T) {
 	in.Results.Faults = append(in.Results.Faults, brief)
 	if got := MetricsOf(in)[MetricOutage].String(); got != layout.Span(1958) {
 		t.Errorf("the outage is %s", got)
+	}
+}
+
+// In these runs n1 is isolated, and the other nodes reject writes for a time that the seed chooses.
+func TestTheOutageOfAClusterIsTheSameEverywhere(t *testing.T) {
+	const step, start = 10 * time.Millisecond, 3 * time.Second
+	for seed := range uint64(12) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		outage := time.Duration(5+rng.IntN(30)) * 100 * time.Millisecond
+		partition := shop.Partition("n1", "n2,n3", start.Seconds(), float64(8+rng.IntN(3)))
+		rec := harness.Recorded{Info: reporttest.Valid(1).Info}
+		rec.History.Strikes = []history.Strike{partition}
+		rec.Info.Nodes, rec.Info.Concurrency, rec.Info.LoadEnd = []string{"n1", "n2", "n3"}, 3, 15*time.Second
+		for i := range int(rec.Info.LoadEnd / step) {
+			at := time.Duration(i) * step
+			p := history.Pair{
+				Index: 2 * i, End: 2*i + 1, Process: i % 3, Node: rec.Info.Nodes[i%3],
+				F: "write", Key: "k", Input: int64(i),
+				Call: at, Due: at, Return: at + time.Millisecond, Outcome: history.OK,
+			}
+			if at >= start && (at < start+outage || p.Node == "n1" && at < partition.Heal) {
+				p.Outcome = history.Fail
+			}
+			rec.History.Pairs = append(rec.History.Pairs, p)
+		}
+		res := harness.Judge(t.Context(), rec, workloads.Register().Checker, harness.Budget{})
+		in := figure.Input{Info: rec.Info, History: rec.History, Results: res}
+
+		stored := res.Faults[0].Served.Outage.LengthMS
+		if (layout.Duration(stored) - outage).Abs() > 3*step {
+			t.Errorf("seed %d: the results have an outage of %.0f ms, want %s", seed, stored, outage)
+		}
+		var screen strings.Builder
+		if err := Text(&screen, in, layout.TextOptions{Width: 200, Full: true}); err != nil {
+			t.Fatal(err)
+		}
+		unavailable := 100 * outage.Seconds() / (partition.Heal - start).Seconds()
+		var percent float64
+		_, row, _ := strings.Cut(screen.String(), "– / 100%")
+		_, err := fmt.Sscanf(strings.TrimSpace(row), "– / %f", &percent)
+		if err != nil || math.Abs(percent-unavailable) > 2 {
+			t.Errorf("seed %d: the terminal should say %.0f%% (%v):\n%s", seed, unavailable, err, &screen)
+		}
+		page := reporttest.Rendered(t, HTML, in)
+		if got := MetricsOf(in)[MetricOutage].Text; got != layout.Span(stored) || !strings.Contains(page, got) {
+			t.Errorf("seed %d: the metric is %s, but the results have %.0f ms, or the page lacks it", seed, got, stored)
+		}
 	}
 }
