@@ -185,9 +185,18 @@ func (n *Night) newsOfBudget() []news {
 	}
 	switch {
 	case len(n.NotReached) > 0:
-		return []news{{exit, fmt.Sprintf("%d of %s did not fit in the time budget.", len(n.NotReached), prose.Counted(n.tests(), "test"))}}
+		tests := prose.Counted(n.tests(), "test")
+		return []news{{exit, fmt.Sprintf("%d of %s %s.", len(n.NotReached), tests, n.WhyNotReached())}}
 	case exit != exitcode.Valid && len(n.Hidden)+len(n.Silent) == 0:
 		return []news{{exit, "Nothing was tested."}}
 	}
 	return nil
+}
+
+// WhyNotReached says what became of the tests in [Night.NotReached].
+func (n *Night) WhyNotReached() string {
+	if !n.Finished { // it is running, or it was killed
+		return "did not run so far"
+	}
+	return "did not fit in the time budget"
 }

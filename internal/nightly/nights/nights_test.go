@@ -127,6 +127,10 @@ func TestNotReached(t *testing.T) {
 				test.notReached)
 		}
 	}
+
+	if n := judge(State{Name: "2", Plan: plan}, a); n.Headline != "2 of 3 tests did not run so far." {
+		t.Errorf("a night that is still running says %q", n.Headline)
+	}
 }
 
 // TestFailOnKnown: the night after a red one is green, unless the user wants it red until the failure is gone.

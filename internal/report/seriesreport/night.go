@@ -69,7 +69,7 @@ func nightSections(n nights.Night) []layout.Section {
 		{Title: "Operations that were left out", Rows: omissionRunRows(n.LeftOut)},
 		{Title: neverMet, Rows: neverMetRows(n.NeverMet)},
 		{Title: "Missed a required metric", Rows: runRows(n.Late)},
-		{Title: skippedTests, Rows: skippedRows(n.NotReached)},
+		{Title: skippedTitle(n), Rows: skippedRows(n.NotReached)},
 		{Title: refusedTests, Rows: refusedRows(n.Refused)},
 	}
 	return slices.DeleteFunc(all, func(s layout.Section) bool { return len(s.Rows) == 0 })
@@ -128,7 +128,6 @@ const (
 	doubtfulTests   = "Tests in which most runs were inconclusive"
 	fixedFailures   = "Fixed"
 	absentFailures  = "Accepted failures that did not occur"
-	skippedTests    = "Did not fit in the time budget"
 	refusedTests    = "Not supported by the target"
 	allowedFailures = "Anomalies that violate no promise"
 )
@@ -310,6 +309,8 @@ func nightAbout(n nights.Night) string {
 	}
 	return text
 }
+
+func skippedTitle(n nights.Night) string { return prose.UpperFirst(n.WhyNotReached()) }
 
 func underOf(faults string) string {
 	switch faults {

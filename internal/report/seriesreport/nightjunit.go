@@ -69,7 +69,7 @@ func NightJUnit(w io.Writer, n nights.Night) error {
 		suite.AddProblem(silentTests, r.Cell, r.What, false)
 	}
 	for _, s := range n.NotReached {
-		suite.AddProblem(skippedTests, s.Name, "the time budget ran out before this test", true)
+		suite.AddProblem(skippedTitle(n), s.Name, "this test "+n.WhyNotReached(), true)
 	}
 	for _, r := range n.Refused {
 		suite.AddProblem(refusedTests, r.Cell, r.What, true)

@@ -48,7 +48,7 @@ func NightText(w io.Writer, n nights.Night, page string, options layout.TextOpti
 		for _, group := range skippedTargets(n.NotReached) {
 			names = append(names, fmt.Sprintf("%s (%s)", group.target, group.about))
 		}
-		p.Paragraph("  ", 2, p.Style.Plain, skippedTests+": "+prose.Listed(names, most))
+		p.Paragraph("  ", 2, p.Style.Plain, skippedTitle(n)+": "+prose.Listed(names, most))
 	}
 	if sound := soundTargets(n); len(sound) > 0 {
 		p.Paragraph("  ", 2, p.Style.Plain, "No anomalies: "+prose.Listed(sound, most))
