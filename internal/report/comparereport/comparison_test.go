@@ -116,6 +116,16 @@ func TestAComparisonNamesTheDatastoreBehindAService(t *testing.T) {
 	}
 }
 
+func TestAComparisonNamesTheOptionsThatItHasAdded(t *testing.T) {
+	in := reporttest.Valid(200)
+	in.Info.Target = "db/sync,ttl=5"
+	for form, text := range forms(t, &Comparison{Targets: []*Compared{targetWith("db/sync", in)}}) {
+		if !strings.Contains(text, "It ran as db/sync,ttl=5.") {
+			t.Errorf("%s: %s", form, text)
+		}
+	}
+}
+
 func TestAComparisonSaysWhatWasLeftOut(t *testing.T) {
 	in := reporttest.Valid(200)
 	in.Results.LeftOut = reporttest.NoCAS
