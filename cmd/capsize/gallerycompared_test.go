@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/report/comparereport"
 	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
+	"github.com/capsize-dev/capsize/internal/text/reference"
 )
 
 // recordedComparisons are the directories that results/gallery/make-comparison writes, in the order of the index.
@@ -61,7 +62,9 @@ func reopenComparison(t *testing.T, name, title string) indexedComparison {
 	c := indexedComparison{Title: title}
 	c.Comparison = capsizetest.RunFor[comparereport.Comparison](t, "compare", filepath.Join(copied, comparisonFile), "--page", rebuilt, "--json")
 	c.Page = path.Join(dir, comparisonPage)
-	expectGalleryFile(t, c.Page, capsizetest.ReadFile(t, rebuilt))
+	// The gallery lies beside the manual that matches it.
+	page := strings.ReplaceAll(capsizetest.ReadFile(t, rebuilt), `href="`+reference.Repository, `href="../../../../`)
+	expectGalleryFile(t, c.Page, page)
 
 	for _, row := range readComparisonFile(t, name).Targets {
 		for _, run := range row.Runs {
