@@ -41,7 +41,7 @@ const (
 )
 
 func (r *reading) bind(c *cobra.Command, models []string) {
-	boundMemory(c)
+	r.boundMemory(c)
 	r.fileFlags.bind(c, models)
 	c.Flags().StringVar(&r.initial, "initial", "", "initial `VALUE` of every register, such as 0 (default: registers start empty)")
 	c.Flags().BoolVar(&r.overdraft, "negative-balances", false, "allow negative account balances in a bank history")
@@ -166,12 +166,12 @@ func formatNames() []string {
 
 // boundMemory makes a command that checks histories fail with a clear error before it runs out of memory, or exceeds
 // --check-memory. A checker's budget covers only its search, whereas this also covers the history itself.
-func boundMemory(c *cobra.Command) {
+func (r *reading) boundMemory(c *cobra.Command) {
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		check := func() error { return run(c, args) }
-		megabytes, _ := c.Flags().GetInt64("check-memory") // it is 0 for a command without the flag
-		const ownMegabytes = 32                            // of the program before it reads anything
+		megabytes := r.megabytes
+		const ownMegabytes = 32 // of the program before it reads anything
 		limit := (megabytes + ownMegabytes) << 20
 		if megabytes <= 0 || limit >= pool.DefaultMemory() {
 			return pool.WithinMemory(pool.DefaultMemory(), check)

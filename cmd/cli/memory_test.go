@@ -33,8 +33,8 @@ func TestCheckMemoryAlsoLimitsTheHistory(t *testing.T) {
 		<-done
 		return nil
 	}}
-	c.Flags().Int64("check-memory", 20, "")
-	boundMemory(c)
+	r := reading{megabytes: 20}
+	r.boundMemory(c)
 	err := c.RunE(c, nil)
 	if !errors.Is(err, pool.ErrOutOfMemory) || !strings.Contains(err.Error(), "20 MB of --check-memory") {
 		t.Errorf("got %v", err)
