@@ -278,7 +278,7 @@ func TestAFailedAssertionIsAFindingLikeAnyOther(t *testing.T) {
 
 	p.shows("capsize repro"+run, exitcode.Violation, "exactly")
 	p.shows("capsize why"+run, 0, "kill:one on store: needed")
-	p.shows("capsize shrink"+run+" --budget 20s", 0, "1 fault")
+	p.shows("capsize shrink"+run, 0, "1 fault")
 
 	const plan = "compose: compose.yaml\nenv: [BUG=assert, CASE=rare]\nruntime: simulation\ntime_limit: 15s\n"
 	const identity = `failed assertion "the store has fewer than five words"`
