@@ -109,9 +109,9 @@ func declarations() []declaration {
 		details: "The other nodes get no notice, which exposes a missing read deadline. With `frozen`, the node first hangs for 2 s " +
 			"while its kernel acknowledges requests, so that only a timeout or TCP keepalive ends the senders' wait.\n\n" +
 			"Real nodes get a FUSE disk in memory that models ext4 without a timer for write-back, so they need `/dev/fuse`, and often " +
-			"root. It is slower than their usual disk. In containers, that disk cannot see `sync` and `syncfs`, so a server that relies " +
-			"on them appears to lose data. A simulated disk keeps only what Linux guarantees, so a new file needs an fsync of its " +
-			"directory.",
+			"root. It is slower than their usual disk. A container with that disk cannot gain privileges, so a " +
+			"Compose service that needs `sudo` refuses this fault. A simulated disk keeps only what Linux guarantees, so a " +
+			"new file needs an fsync of its directory.",
 		examples: []string{"unplug", "unplug:leader", "unplug:all", "unplug:n3", "unplug:one:frozen", "unplug:leader:@wal/wal.go:812"},
 		parse:    orSite(parseUnplug),
 	}, {

@@ -63,6 +63,9 @@ func (d *docker) makeDisks(ctx context.Context) error {
 	}); err != nil || !d.needsFUSE() {
 		return err
 	}
+	if d.cannotForget = d.canInterceptSyncs(ctx); d.cannotForget != nil {
+		return ctx.Err()
+	}
 	failed := make([]error, len(d.disks))
 	_ = harness.AtOnce(len(d.disks), func(i int) error {
 		if d.hasFaults(d.disks[i]) {
@@ -82,7 +85,7 @@ func (d *docker) makeDisks(ctx context.Context) error {
 		return ctx.Err()
 	}
 	d.hasFUSE = true
-	return nil
+	return d.installInterceptor(ctx)
 }
 
 // checkPropagation looks at a node's disk from another container. An engine may accept a shared mount and not propagate it, as Podman

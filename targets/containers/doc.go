@@ -10,11 +10,11 @@
 //     sandbox's network namespace, so they keep their address, hostname and published ports when they are killed, restarted, paused
 //     or recreated (pod.go, process.go).
 //   - The sandbox image contains only a small program, the agent (package agent). Its file system is read-only unless nodes may move,
-//     and its only capabilities are NET_ADMIN and NET_RAW in its own network namespace. Commands to the agent require a secret that only the
-//     harness and Docker know.
+//     and it has only the capabilities that the run's faults need, such as NET_ADMIN in its own network namespace. Commands to
+//     the agent require a secret that only the harness and Docker know.
 //   - A node's data is on a volume, which [nodes.Node.Wipe] empties. If Env.DiskLimit is set, the volumes are in memory and can be
 //     filled. If Env.DisksForget is set, an additional container for each node mounts a file system that simulates power loss
-//     (disk.go).
+//     (disk.go), and the agent answers the processes' calls of sync(2) (syncs.go).
 //   - The harness connects to a node's own address if the cluster's bridge is on its machine, or if it runs in a container itself and
 //     has joined the cluster's network. Otherwise it connects to 127.0.0.1, where the client and agent ports are published
 //     (addresses.go). It contacts another machine only to pull an image.
@@ -31,5 +31,5 @@
 // connect to a node that is down.
 //
 // No container sees the host's files, and only a service of a Compose project can gain privileges, as through
-// sudo. A node can reach only its cluster.
+// sudo, and not while its disk can forget. A node can reach only its cluster.
 package containers

@@ -134,6 +134,9 @@ func (d *docker) makeSandbox(ctx context.Context, node, token string) (id string
 			if d.Env.ClocksShift { // the agent changes the memory of processes of other users, whose orphans come here
 				host.CapAdd, host.Init = append(host.CapAdd, "SYS_PTRACE", "DAC_OVERRIDE"), new(true)
 			}
+			if d.interceptsSyncs(node) && !d.Env.ClocksShift { // the agent opens the server's files to sync them
+				host.CapAdd = append(host.CapAdd, "DAC_OVERRIDE")
+			}
 			host.ReadonlyRootfs = !d.Env.NodesMove // the agent then rewrites /etc/hosts, which the processes share
 			host.LogConfig = boundedLog()
 			if d.backoffCanBeLimited() {
@@ -248,6 +251,11 @@ func (d *docker) MakeProcess(ctx context.Context, node string, p nodes.Process) 
 	}
 	if len(p.Wrapper) > 0 {
 		request.Entrypoint = slices.Concat([]string{nodemain.ContainerPath, "node"}, p.Wrapper, request.Entrypoint)
+	}
+	if !isHelper && d.interceptsSyncs(node) {
+		if err := d.interceptSyncs(ctx, &request); err != nil {
+			return "", err
+		}
 	}
 	ctx, cancel, err := creationContext(ctx)
 	if err != nil {

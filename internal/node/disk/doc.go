@@ -11,8 +11,9 @@
 //   - If a file is renamed over another file, or is truncated to zero, rewritten and closed, the next commit makes that content
 //     durable. This is ext4's auto_da_alloc behavior, on which real servers rely.
 //
-// FUSE forwards neither the range of msync(2), which therefore syncs the whole file, nor sync(2) and syncfs(2): see [WithSync]. Changes to
-// owners, modes and timestamps are never undone. Only the extended attributes in the namespace "user." are supported.
+// FUSE forwards neither the range of msync(2), which therefore syncs the whole file, nor sync(2) and syncfs(2), which
+// [WithSyncOf] and [ExecWithSyncs] intercept. Changes to owners, modes and timestamps are never undone. Only the extended
+// attributes in the namespace "user." are supported.
 //
 // The disk has no torn writes, and sync_file_range(2) makes nothing durable. Without a sync, it commits only to reuse the space of removed
 // files, or when its undo data exceeds a quarter of its size or half of the process's limit on open files. It is slower than an ordinary

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// WithSyncOf is [WithSync] for several disks.
+// WithSyncOf calls start on a thread whose children's sync(2) and syncfs(2) act on the disks at paths. FUSE forwards
+// neither call, so a seccomp filter intercepts them.
 func WithSyncOf(paths []string, start func()) {
 	paths = slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
 		var status unix.Statfs_t
@@ -72,16 +73,25 @@ type response struct {
 	_     uint32
 }
 
-// answerSyncs syncs all the disks for each call. Like Linux's write-back, it may thus do more than a syncfs of another disk requires.
+// answerSyncs syncs all the disks for each call, until no process has the filter. Like Linux's write-back, it may thus
+// do more than a syncfs of another disk requires.
 func answerSyncs(listener uintptr, paths []string) {
+	defer func() { _ = unix.Close(int(listener)) }() // so that any later call fails instead of blocking
 	for {
+		events := []unix.PollFd{{Fd: int32(listener), Events: unix.POLLIN}}
+		if _, err := unix.Poll(events, -1); errors.Is(err, unix.EINTR) {
+			continue
+		}
+		if events[0].Revents&unix.POLLIN == 0 {
+			return
+		}
+
 		var n notification
 		switch _, _, errno := unix.Syscall(unix.SYS_IOCTL, listener, unix.SECCOMP_IOCTL_NOTIF_RECV, uintptr(unsafe.Pointer(&n))); errno {
 		case 0:
 		case unix.EINTR, unix.ENOENT: // a signal has interrupted this process or the caller
 			continue
 		default:
-			_ = unix.Close(int(listener)) // so that the calls fail instead of blocking
 			return
 		}
 

@@ -22,7 +22,7 @@ import (
 func Services() map[string]func(ctx context.Context, args []string, ready func(string)) error {
 	return map[string]func(context.Context, []string, func(string)) error{
 		Service: serveHub, nodeService: serveNode, initService: serveInit,
-		disk.Service: disk.Serve, disk.SharedService: disk.ServeShared,
+		disk.Service: disk.Serve, disk.SharedService: disk.ServeShared, disk.ExecService: disk.ExecWithSyncs,
 	}
 }
 

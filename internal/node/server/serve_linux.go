@@ -53,6 +53,11 @@ func Serve(ctx context.Context, args []string, ready func(address string)) error
 			return err
 		}
 	}
+	if *own != "" || *shared != "" {
+		if err := disk.AcceptSyncs(ctx, *own, *shared); err != nil {
+			return err
+		}
+	}
 	return ServeMachine(ctx, *listen, token, m, ready)
 }
 

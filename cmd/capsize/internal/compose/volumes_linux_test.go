@@ -64,3 +64,15 @@ func TestAMembersVolumeHasTheFilesOfOtherServices(t *testing.T) {
 		w.expect("tail -n 1 results/runs/latest/nodes/sidecar/server.log", 0, `kept \d\d`)
 	})
 }
+
+func TestAContainerKeepsWhatItSyncedAsAWhole(t *testing.T) {
+	w := newWorkspace(t, "testdata/syncs", "redis")
+	t.Parallel()
+	const run = "capsize run compose.yaml --runtime containers" + onePowerLoss
+	w.expect(run, exitcode.Valid)
+	w.expect(run+" --env SYNC=true", exitcode.Violation, "lines are missing")
+
+	w.expect(`printf 'COPY Dockerfile /usr/bin/sudo\nUSER 1000\n' >>Dockerfile`, 0)
+	w.write("compose.yaml", "services: {store: {build: ., command: redis-server --protected-mode no, volumes: [/data]}}")
+	w.expect(run, exitcode.Usage, "store, which may need sudo")
+}
