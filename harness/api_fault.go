@@ -53,6 +53,8 @@ type Injection struct {
 	// Sites returns how often the fault has acted at each call site; see [Sites] for their names. It is called once the fault is in
 	// effect, and again just before Heal. It may be nil.
 	Sites func() map[string]int
+	// AwaitResponse waits until the server has responded to the fault's command, or until ctx ends. It may be nil.
+	AwaitResponse func(ctx context.Context)
 	// Heal ends the fault. It is called exactly once, even if the run is interrupted.
 	Heal func(ctx context.Context) error
 	// Evidence measures whether the fault took effect. It is called just before Heal. It may be nil if
@@ -80,8 +82,13 @@ type Nemesis interface {
 type Strike struct {
 	At time.Duration // since the start of the load
 	// When, if it is set, counts instead of At: from the first such event since the previous strike of the lane, or since
-	// the start of the load. If there is none until 3 s after At, the strike comes then.
+	// the start of the load. If there is none until 3 s after At, the strike comes then. See also Strict.
 	When Trigger
+	// Strict means that the run is inconclusive unless the strike comes as planned. Only an event from At on then
+	// counts for When, and the strike waits for it as long as the load lasts.
+	Strict bool
+	// Step is the number of the strike's step in a [Scenario], from 1. [Plan] sets it.
+	Step int
 	// Due is when a strike comes that comes before an event, as [Recorded.Foresee] has found out. Without it, it never comes.
 	Due time.Duration
 	// Next is the node, counted from 1, that is about to lead when the strike comes before that. A fault on the leader hits it.

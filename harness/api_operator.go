@@ -17,6 +17,12 @@ type Administrable interface {
 	Discards(command string) bool
 }
 
+// Commander is implemented by nodes that can run the commands of a [Scenario].
+type Commander interface {
+	// RunCommand runs a shell command or sends a request template, and returns its output if it has succeeded.
+	RunCommand(ctx context.Context, command string) (output string, err error)
+}
+
 // Upgradable is an optional interface of a [Target] whose nodes can be upgraded during a run. Users type --upgrade-to VERSION.
 type Upgradable interface {
 	// WithUpgrade returns a target with the same name whose nodes start as before, and are each an [Upgrader] to the version. Its

@@ -46,6 +46,7 @@
 //  3. Faults. During the load, each fault is injected and healed at the planned times (run_lanes.go). Each step is written to
 //     faults.jsonl, with the fault's effects. Elections, crashes and other events go to events.jsonl (run_events.go).
 //     The target's invariants are evaluated between the faults (run_invariant_faults.go).
+//     With a [Scenario], its steps make the operations and inject the faults instead (run_scenario.go).
 //  4. Final reads. After all faults have healed and the cluster has recovered, every key is read again. If the system must converge, the
 //     final reads are repeated until all nodes agree (run_finalreads.go).
 //  5. Verdict. [Open] reads the files back, and [Judge] computes the [Results], which are written to results.json (run_finish.go).

@@ -130,6 +130,8 @@ type Results struct {
 	Divergence string `json:"divergence,omitempty"`
 	// Spread is nil unless the target is an [Application].
 	Spread *record.FailureSpread `json:"spread,omitempty"`
+	// Steps are those of [RunInfo]: what became of each step of a scenario.
+	Steps []record.Step `json:"steps,omitempty"`
 	// Invariants are those of [RunInfo]: the checks of a plan.
 	Invariants []record.InvariantResult `json:"invariants,omitempty"`
 	// Changes names each setting of the system under test that can cause a finding or a long outage, and what to set instead.

@@ -48,7 +48,7 @@ func repeatedFrom(info RunInfo) Results {
 		ErrorKind:  info.ErrorKind,
 		ErrorParts: info.ErrorParts,
 		Divergence: info.Divergence,
-		Invariants: info.Invariants,
+		Invariants: info.Invariants, Steps: info.Steps,
 	}
 }
 

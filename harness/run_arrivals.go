@@ -15,7 +15,7 @@ func (w Workload) HasInterchangeableClients() bool {
 
 // hasArrivals reports whether the calls of the load come from [arrivals], instead of a timetable for each worker.
 func (r *run) hasArrivals() bool {
-	return r.info.Application != nil && r.test.Rate > 0 && r.test.Workload.HasInterchangeableClients()
+	return r.isMonitored() && r.test.Rate > 0 && r.test.Workload.HasInterchangeableClients()
 }
 
 // finalWorkersPerNode keeps the final reads, which have no rate, from overloading an application.

@@ -36,7 +36,7 @@ func (c *crashedNodes) has(node string) bool {
 // endIfDead stops at the violation if all replicas of a service have crashed for good.
 func (r *run) endIfDead() {
 	load := r.loading.Load()
-	if load == nil || r.info.Application == nil {
+	if load == nil || !r.isMonitored() {
 		return
 	}
 	isAlive := func(node string) bool { return !r.crashed.has(node) || r.lanes.mayRevive(node) }

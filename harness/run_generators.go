@@ -17,5 +17,5 @@ func (r *run) newGenerators() (calls, final Generator) {
 		load.Application = &ApplicationLoad{MaxElements: maxElements(r.info.LongestRead), Heals: func() int { return r.lanes.heals() }}
 	}
 	calls, final = r.test.Workload.New(load)
-	return withRequests(calls, &r.info), final
+	return withRequests(calls, &r.info), r.withKeysOfSteps(final)
 }

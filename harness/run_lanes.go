@@ -72,6 +72,13 @@ func newLanes(cluster Cluster, origin time.Time, record func(history.Strike) err
 // planLanes returns the strikes of each lane. They depend only on the test and its seed.
 func planLanes(test Test) ([][]Strike, error) {
 	schedule := test.Schedule
+	if len(test.Scenario.Steps) > 0 {
+		steps, err := test.compile()
+		if err != nil {
+			return nil, err
+		}
+		schedule = [][]Strike{steps.strikes}
+	}
 	if schedule == nil {
 		for i, nemesis := range test.Nemesis {
 			rng := rand.New(rand.NewPCG(test.Seed, streamLane+uint64(i)))
@@ -107,11 +114,7 @@ func planLanes(test Test) ([][]Strike, error) {
 func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 	for lane, strikes := range schedule {
 		for _, s := range strikes {
-			l.add(history.Strike{
-				ID: len(l.strikes), Lane: lane, Fault: s.Fault.Name(), PlannedAt: s.At, PlannedFor: s.For,
-				Seed: s.Seed, State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional, Paced: s.Paced,
-				Leaderless: s.Leaderless,
-			})
+			l.plan(s, lane)
 		}
 	}
 	var group sync.WaitGroup
@@ -130,7 +133,7 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 					return
 				}
 				old = l.events.count()
-				l.strike(ctx, first+i, s, event)
+				l.strike(ctx, first+i, s, event, nil)
 			}
 			if isPaced(strikes) {
 				l.awaitRestOrRecord(ctx, Noticed) // no fault is left, so the test of recovery decides
@@ -151,10 +154,15 @@ func (l *lanes) await(ctx context.Context, s Strike, old int) nodeEvent {
 	switch {
 	case s.When == (Trigger{}), nobody:
 		Wait(ctx, time.Until(at))
-	case inNode:
-		return l.awaitInNode(ctx, s.When, s.Seed, at.Add(nodeevent.MaxLateness))
 	case s.When.After < 0: // known or not, it waits in the same way, so that the run is the same up to then
 		Wait(ctx, time.Until(l.origin.Add(cmp.Or(s.Due, facts.Never))))
+	case s.Strict && inNode:
+		Wait(ctx, time.Until(at))
+		return l.awaitInNode(ctx, s.When, s.Seed, l.origin.Add(facts.Never))
+	case s.Strict:
+		l.events.awaitFrom(ctx, s.When, old, at)
+	case inNode:
+		return l.awaitInNode(ctx, s.When, s.Seed, at.Add(nodeevent.MaxLateness))
 	default:
 		l.events.await(ctx, s.When, old, at.Add(nodeevent.MaxLateness))
 	}
@@ -173,11 +181,18 @@ func (l *lanes) awaitEnd(ctx context.Context, s Strike, started int) {
 	}
 }
 
-func (l *lanes) add(s history.Strike) {
+// plan records a strike that is yet to come, and returns its ID.
+func (l *lanes) plan(s Strike, lane int) int {
 	l.mu.Lock()
-	l.strikes = append(l.strikes, s)
+	entry := history.Strike{
+		ID: len(l.strikes), Lane: lane, Fault: s.Fault.Name(), PlannedAt: s.At, PlannedFor: s.For, Seed: s.Seed,
+		State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional, Paced: s.Paced,
+		Leaderless: s.Leaderless, Strict: s.Strict, Step: s.Step,
+	}
+	l.strikes = append(l.strikes, entry)
 	l.mu.Unlock()
-	l.write(s)
+	l.write(entry)
+	return entry.ID
 }
 
 // update changes the record of a strike and writes it to disk.
@@ -277,8 +292,8 @@ func (l *lanes) countActive(change int) {
 	}
 }
 
-// strike injects one fault, waits, and heals it.
-func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
+// strike injects one fault, waits, and heals it. hold, unless it is nil, does the waiting instead of the strike's plan.
+func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent, hold func(Injection)) {
 	l.countActive(1) // first, so that a test which pauses the faults now waits for this one
 	defer l.countActive(-1)
 	if l.quiet.isNow() {
@@ -337,11 +352,14 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent) {
 		entry.Discards = injection.Discards
 		entry.Sites = sites
 	})
-	if s.Paced {
+	switch {
+	case hold != nil:
+		hold(injection)
+	case s.Paced:
 		active, cancel := context.WithTimeout(ctx, s.For)
 		awaitReaction(active, injection)
 		cancel()
-	} else {
+	default:
 		active, healed := l.quiet.duringFault(ctx)
 		defer healed()
 		l.awaitEnd(active, s, started)

@@ -34,6 +34,8 @@ type load struct {
 	arrivals *arrivals     // nil if the workers have timetables, or no rate
 	gate     *gate         // nil except in the load of an application, or one that waits for invariants
 
+	random *toggle // nil except in the load of a scenario
+
 	acknowledged *acknowledgements // nil after the load, or if no invariant uses them
 
 	origin time.Time // time 0 of the history
@@ -77,6 +79,10 @@ type worker struct {
 	slot     int           // the next one of its timetable
 	isReader bool          // see [Test].Readers
 	current  Call          // the latest call that the generator gave it; guarded by load.mu
+
+	// These are nil unless the worker makes the calls of a scenario's steps.
+	steps       chan Call
+	completions chan history.Op
 
 	mu       sync.Mutex // guards the fields below, which the watchdog uses too
 	call     int        // changes when a call starts and when it is abandoned
@@ -213,7 +219,7 @@ func (l *load) work(w *worker, replacement bool) {
 		l.running.Done()
 		leave()
 	}
-	if !replacement && !l.timed() && !l.sleep(time.Duration(w.rng.Int64N(int64(time.Millisecond)))) {
+	if !replacement && w.steps == nil && !l.timed() && !l.sleep(time.Duration(w.rng.Int64N(int64(time.Millisecond)))) {
 		finish()
 		return
 	}
@@ -239,7 +245,7 @@ func (l *load) work(w *worker, replacement bool) {
 		if op.Answered() {
 			failed = 0
 		}
-		if failed >= backoffAfter && !l.timed() && !l.sleep(backoff(w.rng)) {
+		if failed >= backoffAfter && w.steps == nil && !l.timed() && !l.sleep(backoff(w.rng)) {
 			finish()
 			return
 		}
@@ -255,9 +261,16 @@ func (l *load) timed() bool { return l.test.Rate > 0 && l.stage == loadStage }
 
 // next waits until the next call is due and returns it. It returns false if there is none.
 func (l *load) next(w *worker) (Call, bool) {
+	if l.random != nil {
+		return l.nextInScenario(w)
+	}
 	if !l.awaitTurn(w) || l.gate != nil && !l.passGate(w) {
 		return Call{}, false
 	}
+	return l.nextOfGenerator(w)
+}
+
+func (l *load) nextOfGenerator(w *worker) (Call, bool) {
 	select {
 	case <-l.stop:
 		return Call{}, false
@@ -315,7 +328,9 @@ func (l *load) observe(w *worker, completion history.Op) {
 	if l.successes != nil {
 		l.successes.add(completion, w.current.Value)
 	}
-	if observer, ok := l.calls.(Observer); ok {
+	if w.steps != nil {
+		w.completions <- completion
+	} else if observer, ok := l.calls.(Observer); ok {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		observer.Observe(w.id, w.current, completion)

@@ -28,6 +28,8 @@ type Test struct {
 	// Schedule, if it is not nil, replaces the plans of Nemesis, to repeat an earlier run. It has one slice for each
 	// lane.
 	Schedule [][]Strike
+	// Scenario, if it has steps, replaces Nemesis, Schedule and the random load.
+	Scenario Scenario
 
 	Nodes        int           // 5; ignored if the target has roles
 	Concurrency  int           // number of workers; two for each node that serves clients

@@ -118,7 +118,7 @@ func (r *run) runTests(ctx context.Context, recorder *history.Recorder, strikes 
 	defer cancel()
 	r.loading.Store(&activeLoad{loading, cancel})
 	var group sync.WaitGroup
-	group.Go(func() { r.runFaults(loading) })
+	group.Go(func() { r.runFaults(loading, r.followSchedule) })
 	if r.test.FailFast || r.test.Preview {
 		group.Go(func() { r.monitorLoad(loading) })
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
 
@@ -155,10 +156,7 @@ func (hs *occurrences) first(t Trigger, old int) (at time.Time, more <-chan stru
 			return h.at, nil
 		}
 	}
-	if hs.more == nil {
-		hs.more = make(chan struct{})
-	}
-	return time.Time{}, hs.more
+	return time.Time{}, hs.next()
 }
 
 // await waits for a trigger, for which the oldest events do not count. If its event does not happen before latest, it
@@ -182,6 +180,46 @@ func (hs *occurrences) await(ctx context.Context, t Trigger, old int, latest tim
 	}
 }
 
+// awaitFrom waits for a trigger whose event comes at or after a time, for as long as ctx lasts. The oldest events
+// do not count.
+func (hs *occurrences) awaitFrom(ctx context.Context, t Trigger, old int, from time.Time) {
+	Wait(ctx, time.Until(from))
+	for ; ctx.Err() == nil; old++ {
+		h, isChange, more := hs.nth(old)
+		if more != nil {
+			old--
+			select {
+			case <-more:
+			case <-ctx.Done():
+			}
+		} else if h.is(t) && !h.at.Before(from) && (isChange || t.Who != "leader") {
+			Wait(ctx, time.Until(h.at.Add(t.After)))
+			return
+		}
+	}
+}
+
+// nth returns an occurrence, or else a channel that is closed when there is one more. isChange is false for the first
+// sight of the leaders.
+func (hs *occurrences) nth(i int) (h occurrence, isChange bool, more <-chan struct{}) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	if i >= len(hs.all) {
+		return h, false, hs.next()
+	}
+	// The leaders of several roles are first seen together.
+	hasLedBefore := func(o occurrence) bool { return o.what == "leads" && hs.all[i].at.Sub(o.at) > watchEvery }
+	return hs.all[i], slices.ContainsFunc(hs.all[:i], hasLedBefore), nil
+}
+
+// next returns a channel that is closed at the next occurrence. The lock must be held.
+func (hs *occurrences) next() <-chan struct{} {
+	if hs.more == nil {
+		hs.more = make(chan struct{})
+	}
+	return hs.more
+}
+
 // Foresee sets Due of the next strikes that come before an event, from a recorded run of the same schedule in which they did not
 // come. It reports whether there were any. A run that repeats exactly up to them then has them at the right time.
 //
@@ -199,9 +237,12 @@ func (rec Recorded) Foresee(schedule [][]Strike) bool {
 	for _, lane := range schedule {
 		if i, free := waiting(lane, strikes); i >= 0 {
 			e := expected{strike: &lane[i]}
+			latest := max(lane[i].At+nodeevent.MaxLateness, free)
+			if lane[i].Strict {
+				free, latest = max(free, lane[i].At), facts.Never
+			}
 			e.event, e.leads = rec.first(lane[i].When, free)
-			e.due = e.event + lane[i].When.After
-			if latest := max(lane[i].At+nodeevent.MaxLateness, free); e.due > latest {
+			if e.due = e.event + lane[i].When.After; e.due > latest {
 				e.due, e.event, e.leads = latest, latest, ""
 			}
 			all = append(all, e)

@@ -141,6 +141,7 @@ func (a admin) Inject(ctx context.Context, cluster harness.Cluster, rng *rand.Ra
 		Evidence: func(ctx context.Context) (harness.Evidence, error) {
 			return requests.evidence(ctx, responseEvidence), nil
 		},
+		AwaitResponse: requests.await,
 		Heal: func(context.Context) error {
 			requests.abandon()
 			return nil

@@ -89,6 +89,16 @@ func precisely(d time.Duration) string {
 // adminRequests are the requests of one strike.
 type adminRequests []*adminRequest
 
+// await returns when all requests have, or when ctx ends.
+func (all adminRequests) await(ctx context.Context) {
+	for _, r := range all {
+		select {
+		case <-r.returned:
+		case <-ctx.Done():
+		}
+	}
+}
+
 // String returns "compact on n1 and n2".
 func (all adminRequests) String() string {
 	var commands []string

@@ -18,7 +18,7 @@ func Exactly(strikes []history.Strike) []Line {
 	lines := make([]Line, len(strikes))
 	for i, s := range strikes {
 		lines[i] = Line{At: s.PlannedAt, When: s.When, For: s.PlannedFor, Until: s.Until, Fault: s.Fault, Lane: s.Lane, Seed: s.Seed,
-			Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless}
+			Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless, Strict: s.Strict}
 	}
 	return lines
 }
@@ -40,7 +40,7 @@ func Recorded(kinds []Kind, roles harness.Roles, strikes []history.Strike, event
 		}
 	}
 	for i, s := range strikes {
-		if s.Struck() && s.When == "" && !s.Paced {
+		if s.Struck() && s.When == "" && !s.Paced && !s.Strict {
 			lines[i].When = tied(i, strikes, lines, events)
 		}
 	}

@@ -33,6 +33,20 @@ type Line struct {
 	Paced bool `yaml:"paced,omitempty"`
 	// Leaderless omits the strike if the cluster names its leader.
 	Leaderless bool `yaml:"leaderless,omitempty"`
+	// Strict makes At a lower bound, and the run inconclusive without the strike: see [AsWritten].
+	Strict bool `yaml:"strict,omitempty"`
+}
+
+// AsWritten makes the lines of a file strict, unless they are optional or paced. It does not change a schedule that
+// capsize has recorded, in which every line has a seed.
+func AsWritten(lines []Line) []Line {
+	if slices.ContainsFunc(lines, func(l Line) bool { return l.Seed == 0 }) {
+		lines = slices.Clone(lines)
+		for i, l := range lines {
+			lines[i].Strict = !l.Optional && !l.Paced
+		}
+	}
+	return lines
 }
 
 // strike returns the strike that a line describes.
@@ -56,7 +70,7 @@ func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 	fault, err := Parse(kinds, l.Fault)
 	return harness.Strike{
 		At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed,
-		Optional: l.Optional, Paced: l.Paced, Leaderless: l.Leaderless,
+		Optional: l.Optional, Paced: l.Paced, Leaderless: l.Leaderless, Strict: l.Strict,
 	}, err
 }
 
@@ -168,6 +182,6 @@ func readWritten(kinds []Kind, data []byte, name string) ([][]harness.Strike, er
 	if err != nil {
 		return nil, err
 	}
-	schedule, err := ScheduleOf(kinds, lines)
+	schedule, err := ScheduleOf(kinds, AsWritten(lines))
 	return schedule, yamlfile.Locate(name, list, err)
 }

@@ -19,10 +19,10 @@ import (
 func example() [][]harness.Strike {
 	return [][]harness.Strike{
 		{
-			{At: 1500 * time.Millisecond, For: 3 * time.Second, Fault: nemesis.Partition(nemesis.Leader), Seed: 7},
+			{At: 1500 * time.Millisecond, For: 3 * time.Second, Fault: nemesis.Partition(nemesis.Leader), Seed: 7, Strict: true},
 			{At: 6 * time.Second, Until: harness.Trigger{After: time.Second, Who: "leader", What: "changes"},
 				When: harness.Trigger{After: time.Second, Who: "kill:n1+n2", What: "ends"},
-				For:  time.Nanosecond, Fault: nemesis.Partition("n1,n2|n3")},
+				For:  time.Nanosecond, Fault: nemesis.Partition("n1,n2|n3"), Strict: true},
 		},
 		nil,
 		{{At: 2 * time.Second, For: 5 * time.Second, Fault: nemesis.Kill(nemesis.Only("n1", "n2")), Seed: 1<<64 - 1,
@@ -45,14 +45,14 @@ const writtenJSON = `[{"at": "6s", "when": "1s after kill:n1+n2 ends", "for": "1
 
 // recorded is the same schedule as recorded by a run, with an incomplete last line.
 const recorded = strike0 + `,"state":"planned"}
-{"id":1,"lane":0,"fault":"partition:n1,n2|n3","planned_at_ns":6000000000,"planned_for_ns":1,"seed":0,"state":"planned",` +
+{"id":1,"lane":0,"fault":"partition:n1,n2|n3","planned_at_ns":6000000000,"planned_for_ns":1,"seed":0,"strict":true,"state":"planned",` +
 	`"when":"1s after kill:n1+n2 ends","until":"1s after leader changes"}
 {"id":2,"lane":2,"fault":"kill:n1+n2","planned_at_ns":2000000000,"planned_for_ns":5000000000,` +
 	`"seed":18446744073709551615,"optional":true,"state":"planned"}
 ` + strike0 + `,"state":"healed","took_effect":true}
 {"id":1,"lane":0,"fau`
 
-const strike0 = `{"id":0,"lane":0,"fault":"partition:leader","planned_at_ns":1500000000,"planned_for_ns":3000000000,"seed":7`
+const strike0 = `{"id":0,"lane":0,"fault":"partition:leader","planned_at_ns":1500000000,"planned_for_ns":3000000000,"seed":7,"strict":true`
 
 func TestReadSchedule(t *testing.T) {
 	for name, text := range map[string]string{
@@ -70,6 +70,14 @@ func TestAScheduleIsReadWithAllItsKeys(t *testing.T) {
 	got, err := nemesis.ReadSchedule(nemesis.All(), &out, "out")
 	if err != nil || !reflect.DeepEqual(got, example()) {
 		t.Errorf("read back as %+v, %v", got, err)
+	}
+}
+
+func TestARecordedScheduleKeepsItsMeaning(t *testing.T) {
+	const text = `- {at: 6s, when: 1s after leader changes, for: 1s, fault: kill, seed: 7}`
+	got, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(text), "repro.yaml")
+	if err != nil || got[0][0].Strict {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }
 
@@ -147,11 +155,11 @@ func TestRecordedOverlapsAreKept(t *testing.T) {
 }
 
 func TestScheduleOf(t *testing.T) {
-	got, err := nemesis.ScheduleOf(nemesis.All(), []nemesis.Line{
+	got, err := nemesis.ScheduleOf(nemesis.All(), nemesis.AsWritten([]nemesis.Line{
 		{At: 6 * time.Second, When: "1s after kill:n1+n2 ends", For: 1, Until: "1s after leader changes", Fault: "partition:n1,n2|n3"},
 		{At: 1500 * time.Millisecond, For: 3 * time.Second, Fault: "partition:leader", Seed: 7},
 		{At: 2 * time.Second, For: 5 * time.Second, Fault: "kill:n1+n2", Lane: 2, Seed: 1<<64 - 1, Optional: true},
-	})
+	}))
 	if err != nil || !reflect.DeepEqual(got, example()) {
 		t.Errorf("got %+v, %v", got, err)
 	}
@@ -191,6 +199,7 @@ func textOf(schedule [][]harness.Strike) *bytes.Buffer {
 		for _, s := range strikes {
 			fmt.Fprintf(&text, "- {at: %v, for: %v, fault: %q, lane: %d, seed: %d, optional: %t, paced: %t, leaderless: %t",
 				s.At, s.For, s.Fault.Name(), lane, s.Seed, s.Optional, s.Paced, s.Leaderless)
+			fmt.Fprintf(&text, ", strict: %t", s.Strict)
 			for key, trigger := range map[string]harness.Trigger{"when": s.When, "until": s.Until} {
 				if trigger != (harness.Trigger{}) {
 					fmt.Fprintf(&text, ", %s: %q", key, trigger)

@@ -45,7 +45,7 @@ func TestNamesWithSitesRoundTrip(t *testing.T) {
 			}
 		}
 
-		schedule := [][]harness.Strike{{{For: time.Second, Fault: want}}}
+		schedule := [][]harness.Strike{{{For: time.Second, Fault: want, Strict: true}}}
 		file := textOf(schedule)
 		again, err := nemesis.ReadSchedule(nemesis.All(), strings.NewReader(file.String()), "s.yaml")
 		if !reflect.DeepEqual(again, schedule) {

@@ -44,6 +44,7 @@ has its own IP address and disk. The server must stay in the foreground and list
   {others-spaced:TEXT}    like {others:TEXT}, but as separate arguments
   {founder:TEXT}          TEXT on the first node (n1), and nothing on the others
   {joiners:TEXT}          TEXT on every node except n1
+  {added:TEXT}            TEXT on a node that add_member has added
   {data}                  the node's data directory
   {here}                  your current directory
   {env:NAME}              the environment variable NAME, which is kept secret

@@ -186,6 +186,10 @@ type Strike struct {
 	Prerequisites Prerequisites `json:"prerequisites,omitzero"`
 	// Restarted is when the nodes were restarted before the final reads, as Prerequisites demands. It is 0 if they were not.
 	Restarted time.Duration `json:"restarted_ns,omitempty"`
+	// Strict is true if the run is inconclusive unless the strike came as planned.
+	Strict bool `json:"strict,omitempty"`
+	// Step is the number of the strike's step in a scenario, from 1.
+	Step int `json:"step,omitempty"`
 	// Leaderless is true if the strike was to be omitted in a cluster that names its leader.
 	Leaderless bool `json:"leaderless,omitempty"`
 	// RuledOut is true if the strike was skipped because the system cannot have such a failure, as a node with a static address cannot move.

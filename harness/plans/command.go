@@ -95,6 +95,7 @@ func (p Plan) Commands() (lines []string) {
 	if p.IsProgram() {
 		return p.commands()
 	}
+	lines = p.Scenario.commands()
 	if p.Image != "" {
 		lines = append(lines, "image: "+p.Image)
 	}
@@ -117,6 +118,8 @@ func (p Plan) commands() (lines []string) {
 		}
 		switch value := key.In(&p).Interface().(type) {
 		case Checks:
+			lines = append(lines, value.commands()...)
+		case Steps:
 			lines = append(lines, value.commands()...)
 		case TestCommands:
 			lines = append(lines, value.commands()...)

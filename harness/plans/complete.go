@@ -69,6 +69,9 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 		usual = c.withApplicationDefaults(p, usual)
 	}
 	p, usual = c.withStandardFaults(p, usual, target)
+	if p.Scenario != nil {
+		usual = c.withScenarioDefaults(p, usual, target)
+	}
 	usual.OpTimeout += p.regions().Allowance()
 	usual.Concurrency = c.usualConcurrency(p, usual)
 	usual.Keys = cmp.Or(usual.Keys, c.swarmKeys(p.Under(usual)))
@@ -83,7 +86,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	if p.Env, err = c.environ(p); err != nil {
 		return p, p, err
 	}
-	if p.Schedule != nil && p.File != "" && !slices.Contains(p.Compose, p.File) { // a Compose file has no keys of a plan
+	if p.ListsFaults() && p.File != "" && !slices.Contains(p.Compose, p.File) { // a Compose file has no keys of a plan
 		file, err := Read(p.File)
 		if err != nil {
 			return p, p, err

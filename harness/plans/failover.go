@@ -10,7 +10,7 @@ import (
 // LeavesTimingOpen reports whether the failover time of a user's server would decide how long its faults last, and the plan does not
 // state it. It is false with Tests, because only capsize's own clients can measure that time.
 func (p Plan) LeavesTimingOpen() bool {
-	hasSchedule := p.Schedule != nil || p.ScheduleFile != ""
+	hasSchedule := p.ListsFaults() || p.ScheduleFile != ""
 	return p.IsProgram() && len(p.Tests) == 0 && p.Nemesis != "none" && !hasSchedule && p.Failover+p.Interval+p.FaultDuration+p.TimeLimit == 0
 }
 

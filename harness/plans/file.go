@@ -49,7 +49,7 @@ func Read(path string) (Plan, error) {
 		return Plan{}, err
 	}
 	p, err := Parse(text, path)
-	p.File = path
+	p.File, p.Schedule = path, nemesis.AsWritten(p.Schedule)
 	if slices.Contains(p.Compose, path) && err == nil {
 		p.Snapshot.Add(path, text)
 	}
@@ -97,7 +97,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 	if res.Recorded == nil {
 		return nil // there is no recorded run to repeat
 	}
-	if strikes := res.Recorded.History.Strikes; len(strikes) > 0 {
+	if strikes := res.Recorded.History.Strikes; len(strikes) > 0 && p.Scenario == nil {
 		p.Nemesis, p.Interval, p.FaultDuration, p.ScheduleFile = "", 0, 0, ""
 		p.Schedule = nemesis.Recorded(c.Faults, res.Recorded.Info.Roles, strikes, res.Recorded.Events)
 		if p.Runtime == harness.VirtualRuntime {
@@ -278,6 +278,8 @@ func (f planFile) setting(p *Plan, name, value *yaml.Node, others ...string) err
 		*field, err = f.roles(value)
 	case *[]nemesis.Line:
 		*field, err = yamlfile.DecodeList[nemesis.Line](string(f), value, `{at: 5s, for: 3s, fault: "partition:leader"}`)
+	case *Steps:
+		*field, err = f.steps(value)
 	default:
 		err = f.single(p, key, name, value)
 	}

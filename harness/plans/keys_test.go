@@ -26,6 +26,9 @@ func TestCommandsAndScriptsNeedApproval(t *testing.T) {
 		if key.Name == "tests" {
 			texts = []string{"%s: {first_command: {api: NAME=shown}}"}
 		}
+		if key.Name == "scenario" {
+			texts = []string{"%s: ['in n1: NAME=shown']", "speaks: http\n%s: ['until in n1: NAME=shown']"}
+		}
 		if key.Is(plankey.Role) {
 			texts = append(texts, "roles: {db: {%s: NAME=shown}}")
 		}

@@ -223,7 +223,7 @@ func orRecommended[T any](list []T) []T {
 // simulated where that is possible: each seed of a swarm searches in another place, and a plain test shows what users
 // will see. What a known bug needs is recommended, and how fast a system is shows only in real time.
 func (c Parts) searching(p Plan) []Repeated {
-	p.Seed = cmp.Or(p.Seed, new(uint64(1)))
+	p.Seed, p.Schedule = cmp.Or(p.Seed, new(uint64(1))), nemesis.AsWritten(p.Schedule)
 	target, err := c.TargetOf(p)
 	if err != nil { // whoever completes the plan gets it
 		return []Repeated{{Plan: p}}
@@ -277,7 +277,7 @@ func (c Parts) Broadest(name string, flags Plan, canSimulate func() bool) ([]Rep
 // knows what shows it.
 func (c Parts) finding(others []Repeated, common Plan) []Repeated {
 	target, _ := c.TargetOf(others[0].Plan)
-	if harness.AboutOf(target).Bug == "" || others[0].Schedule != nil || common.Expect != "" {
+	if harness.AboutOf(target).Bug == "" || others[0].ListsFaults() || common.Expect != "" {
 		return nil
 	}
 	found := c.searching(Plan{Target: target.Name(), Runtime: common.Runtime, Image: common.Image, StartTimeout: common.StartTimeout})[0]

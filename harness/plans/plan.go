@@ -30,11 +30,11 @@ var fallback = Plan{
 	Concurrency: "2n", TimeLimit: harness.DefaultTimeLimit, OpTimeout: harness.DefaultOpTimeout,
 }
 
-// Under returns p with its missing fields taken from q. The nemesis and the schedule count as one field, because either
-// of them says which faults to inject.
+// Under returns p with its missing fields taken from q. The nemesis, the schedule and the scenario count as one field,
+// because each of them says which faults to inject.
 func (p Plan) Under(q Plan) Plan {
 	if !p.saysFaults() {
-		p.Nemesis, p.Schedule, p.ScheduleFile = q.Nemesis, q.Schedule, q.ScheduleFile
+		p.Nemesis, p.Schedule, p.ScheduleFile, p.Scenario = q.Nemesis, q.Schedule, q.ScheduleFile, q.Scenario
 	}
 	p.File = cmp.Or(p.File, q.File)
 	p.Snapshot = cmp.Or(p.Snapshot, q.Snapshot)
@@ -47,7 +47,7 @@ func (p Plan) Under(q Plan) Plan {
 	for _, key := range keys {
 		mine, other := key.In(&p), key.In(&q)
 		switch {
-		case key.Name == "nemesis" || key.Name == "schedule":
+		case key.Name == "nemesis" || key.Name == "schedule" || key.Name == "scenario":
 		case key.Separator != "":
 			mine.Set(reflect.ValueOf(overlay(other.Interface().([]string), mine.Interface().([]string), strings.TrimSpace(key.Separator))))
 		case mine.IsZero() && !(p.Given[key.Name] && key.Is(plankey.ZeroIsValue)):
@@ -123,7 +123,10 @@ func (p Plan) textsOf(key plankey.Key) []string {
 }
 
 // saysFaults reports whether the plan says which faults strike, or that none do.
-func (p Plan) saysFaults() bool { return p.Nemesis != "" || p.Schedule != nil || p.ScheduleFile != "" }
+func (p Plan) saysFaults() bool { return p.Nemesis != "" || p.ListsFaults() || p.ScheduleFile != "" }
+
+// ListsFaults reports whether the plan itself has a schedule or a scenario, which no flag can express.
+func (p Plan) ListsFaults() bool { return p.Schedule != nil || p.Scenario != nil }
 
 // Clients returns how many clients a complete plan has.
 func (p Plan) Clients() int {

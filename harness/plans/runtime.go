@@ -3,6 +3,7 @@ package plans
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
@@ -67,13 +68,13 @@ func (c Parts) supportsFaults(test harness.Test) error {
 	runtime := cmp.Or(test.Runtime, runtimes[0])
 	for _, s := range slices.Concat(lanes...) {
 		if err := nemesis.CheckTarget(s.Fault, harness.AboutOf(test.Target)); err != nil && !s.Optional {
-			return advice.Refuse("%s: %v", test.Target.Name(), err)
+			return ofStep(s, test, advice.Refuse("%s: %v", test.Target.Name(), err))
 		}
 		err := nemesis.CheckPrototype(s.Fault, prototype(runtime))
 		if err == nil || s.Optional {
 			continue
 		}
-		refusal := advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtime, err)
+		refusal := ofStep(s, test, advice.Refuse("%s in the %s runtime: %v", test.Target.Name(), runtime, err))
 		supporting := slices.DeleteFunc(slices.Clone(runtimes), func(other string) bool {
 			return nemesis.CheckPrototype(s.Fault, prototype(other)) != nil
 		})
@@ -104,11 +105,16 @@ func (c Parts) usualRuntime(p Plan, target harness.Target) string {
 // limitsMemory reports whether the plan has the one fault that containers can have and native nodes cannot.
 func (c Parts) limitsMemory(p Plan, target harness.Target) bool {
 	test := harness.Test{Target: target}
-	if p.IsSwarm() || c.addFaults(p, &test) != nil { // whoever converts the plan gets the error
+	if p.IsSwarm() || p.Scenario == nil && c.addFaults(p, &test) != nil { // whoever converts the plan gets the error
 		return false
 	}
 
 	var faults []harness.Fault
+	for _, step := range p.Scenario {
+		if faultname.Parse(strings.Fields(step)[0]).LimitsMemory() {
+			return true
+		}
+	}
 	for _, s := range slices.Concat(test.Schedule...) {
 		faults = append(faults, s.Fault)
 	}

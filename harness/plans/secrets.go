@@ -97,6 +97,8 @@ func (p Plan) rewritten(rewrite func(key string, texts []string) []string) Plan 
 			*field = rewrite(key.Name, *field)
 		case *Command:
 			*field = rewrite(key.Name, *field)
+		case *Steps:
+			*field = rewrite(key.Name, *field)
 		case *Checks:
 			*field = mapped(*field, func(c Check) Check { c.Text = one(c.Text); return c })
 		case *TestCommands:

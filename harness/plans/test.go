@@ -113,6 +113,8 @@ func mostNodes(where string) int {
 func (c Parts) addFaults(p Plan, test *harness.Test) (err error) {
 	c.Faults = nemesis.WithRoles(c.Faults, harness.AboutOf(test.Target).Roles)
 	switch {
+	case p.Scenario != nil:
+		return c.addScenario(p, test)
 	case p.ScheduleFile != "" && p.Nemesis != "":
 		return advice.Refuse("%s and %s cannot be combined, because both determine when faults are injected", c.key("schedule"), c.key("nemesis")).
 			Try("remove one of them")
@@ -177,7 +179,7 @@ func faultNames(lines []nemesis.Line) string {
 // same too.
 func (p Plan) Planned(test harness.Test) (Plan, error) {
 	lanes, err := harness.Plan(test)
-	if err != nil {
+	if err != nil || p.Scenario != nil {
 		return p, err
 	}
 	p = p.withoutFaults()
@@ -187,7 +189,7 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 			p.Nemesis = ""
 			p.Schedule = append(p.Schedule, nemesis.Line{At: s.At, When: s.When.String(), For: s.For, Until: s.Until.String(),
 				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced,
-				Leaderless: s.Leaderless})
+				Leaderless: s.Leaderless, Strict: s.Strict})
 		}
 	}
 	return p, nil

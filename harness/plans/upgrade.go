@@ -37,6 +37,9 @@ func addUpgradeLane(test *harness.Test) {
 	}
 	lanes, err := harness.Plan(*test)
 	isUpgrade := func(s harness.Strike) bool { return nemesis.IsUpgrade(s.Fault) }
+	if test.Scenario.Steps != nil { // its steps say when
+		return
+	}
 	if err != nil || slices.ContainsFunc(slices.Concat(lanes...), isUpgrade) { // whoever runs the test gets the error
 		return
 	}

@@ -66,6 +66,7 @@ type Sides struct {
 type FaultResult struct {
 	ID             int         `json:"id"`
 	Lane           int         `json:"lane"`
+	Step           int         `json:"step,omitempty"` // of a scenario, from 1
 	Fault          string      `json:"fault"`
 	Detail         string      `json:"detail"`
 	State          string      `json:"state"`

@@ -164,6 +164,9 @@ type RunInfo struct {
 	// ToolsWithoutAssertions is the same for [Executable].ToolWithoutAssertions.
 	ToolsWithoutAssertions []string `json:"tools_without_assertions,omitempty"`
 
+	// Steps has an entry for each step of a scenario.
+	Steps []Step `json:"steps,omitempty"`
+
 	// IgnoredCondition is set if the contract check saw a conditional write take effect although its condition was
 	// false.
 	IgnoredCondition *IgnoredCondition `json:"ignored_condition,omitempty"`

@@ -55,6 +55,7 @@ type Clients struct {
 
 	ready, leader query
 	admin         []adminCommand
+	actions       []query // of the membership and the scenario, with a node in the place of each name
 
 	tlsFiles   tlsFiles
 	tls        *tls.Config // nil if the clients use no TLS
@@ -72,12 +73,14 @@ func New(p plans.Plan, config Config) (*Clients, error) {
 	cl.IsApplication = cl.requests() != nil
 	cl.access = parseLogin(p.Login, config.First)
 	cl.access.Port = cmp.Or(p.Port, cl.protocol.Port)
-	return cl, cmp.Or(cl.readStatusQueries(), cl.readAdmin(), cl.checkSetup(), cl.checkCommands(), cl.readTLS())
+	return cl, cmp.Or(cl.readStatusQueries(), cl.readAdmin(), cl.readMembership(), cl.readSteps(), cl.checkSetup(),
+		cl.checkCommands(), cl.readTLS())
 }
 
 // SecretVariables returns the environment variables that the request keys of a plan refer to.
 func SecretVariables(p plans.Plan) []string {
-	return secret.Names(slices.Concat(p.Calls, p.Headers, p.Admin, []string{p.Login, p.Ready, p.Leader, p.Formed})...)
+	single := []string{p.Login, p.Ready, p.Leader, p.Formed, p.AddMember, p.RemoveMember}
+	return secret.Names(slices.Concat(p.Calls, p.Headers, p.Admin, p.Scenario, single)...)
 }
 
 // Protocols returns the names of what a server can speak.
@@ -220,6 +223,9 @@ func (cl *Clients) Spec(cluster Cluster) nodes.Spec {
 		spec.Ports = append([]int{cl.access.Port}, spec.Ports...)
 	}
 	cl.addStatusQueries(&spec, cluster.Shell)
+	cl.AddMembership(&spec, cluster.Shell)
+	spec.RunCommand = cl.commandRunner(cluster.Shell)
+	spec.StartsLate = true
 	if cluster.Joins {
 		spec.Admit = cl.admit(spec)
 	}

@@ -47,7 +47,7 @@ func (cl *Clients) queries() []query {
 	for _, c := range cl.admin {
 		all = append(all, c.query)
 	}
-	return all
+	return append(all, cl.actions...)
 }
 
 // Script is a shell script that stands in for a request.
@@ -56,7 +56,7 @@ type Script struct {
 	Text string
 }
 
-// Scripts returns the plan's "ready", "leader" and admin commands as far as they are scripts.
+// Scripts returns the plan's "ready", "leader" and other commands as far as they are scripts.
 func (cl *Clients) Scripts() (all []Script) {
 	for _, q := range cl.queries() {
 		if q.script != "" {

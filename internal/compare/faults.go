@@ -33,6 +33,9 @@ func (m *comparison) scheduleFaults(s *setup) error {
 	p := &s.plan
 	s.hasChosenFaults = p.Nemesis != "" || p.Schedule != nil
 	switch {
+	case p.Scenario != nil:
+		return advice.Refuse("a comparison needs a random load, so its plans cannot have a scenario").
+			Tryf("run it on each target, or list them in a plan for %s", cmdline.New("nightly"))
 	case min(p.TimeLimit, p.Interval, p.FaultDuration) < 0:
 		return nil // checkSetups refuses the plan
 	case p.Schedule != nil:

@@ -51,6 +51,9 @@ func ruleEntry(rule *rules.Rule) reference.Entry {
 	if rule.Only != nil {
 		text += " This rule applies only to " + rule.Only.Name + "."
 	}
+	if rule.OfRandomLoad {
+		text += " It does not apply to a scenario."
+	}
 	if rule.Condition != nil && rule.Condition.Weight == rules.Sensitivity {
 		text += " In a run with findings and without requirements, it is only a note."
 	}

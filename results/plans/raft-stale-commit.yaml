@@ -19,6 +19,6 @@ schedule:
   - {at: 300ms, for: 250ms, fault: "hang:leader", lane: 1}
   - {at: 500ms, for: 4s, until: 1.1s after leader changes, fault: "refuse:leader"}
   # Block the new leader's first disk write until its backoff is long. The backoff then starts with an outdated last index.
-  - {at: 551ms, when: 0s after leader changes, for: 1.1s, fault: "hang:leader", lane: 1}
+  - {at: 551ms, when: 0s after leader changes, for: 1.1s, fault: "hang:leader", lane: 1, optional: true}
   # By now the old leader has applied its stale entries. Force an election: if the old leader wins, clients read those entries.
-  - {at: 4501ms, when: 1s after refuse:leader ends, for: 2s, fault: "partition:leader", lane: 2}
+  - {at: 4501ms, when: 1s after refuse:leader ends, for: 2s, fault: "partition:leader", lane: 2, optional: true}

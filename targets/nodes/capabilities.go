@@ -35,6 +35,7 @@ type nodeCapabilities interface {
 	diskCapabilities
 	harness.Administrable
 	harness.ClockShifter
+	harness.Commander
 	harness.Divisible
 	harness.MovableNode
 	harness.PowerSwitch

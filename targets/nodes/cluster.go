@@ -55,19 +55,27 @@ func (c *Cluster) start(ctx context.Context) error {
 }
 
 func (c *Cluster) startProcesses(ctx context.Context) error {
-	c.env.Progress("starting " + prose.Counted(len(c.nodes), "node"))
+	c.env.Progress("starting " + prose.Counted(len(c.Members()), "node"))
 	if c.spec.Admit != nil {
 		return c.startInTurn(ctx)
 	}
-	return inParallel(c.nodes, func(n *Node) error {
+	return inParallel(c.Members(), func(n *Node) error {
 		n.acting.Lock()
 		defer n.acting.Unlock()
 		return n.start(ctx)
 	})
 }
 
-// Members returns the nodes as the concrete type of this runtime.
-func (c *Cluster) Members() []*Node { return c.nodes }
+// Members returns the nodes as the concrete type of this runtime, except those that have yet to start late.
+func (c *Cluster) Members() []*Node { return withoutLate(c.nodes) }
+
+func withoutLate(nodes []*Node) []*Node {
+	isLate := func(n *Node) bool { return n.isLate.Load() }
+	if !slices.ContainsFunc(nodes, isLate) {
+		return nodes
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), isLate)
+}
 
 // Node returns the member with this name, or nil.
 func (c *Cluster) Node(name string) *Node { return named(c.nodes, name) }

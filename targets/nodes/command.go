@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -82,6 +83,14 @@ func (n *Node) Shell(ctx context.Context, script string, env map[string]string) 
 		return "", n.commandError(nil, code, parts[1]+parts[3])
 	}
 	return n.cluster.redact(parts[3]), nil
+}
+
+// RunCommand runs a command of a scenario: see Spec.RunCommand.
+func (n *Node) RunCommand(ctx context.Context, command string) (output string, err error) {
+	if run := n.cluster.spec.RunCommand; run != nil {
+		return run(ctx, n, command)
+	}
+	return n.Shell(ctx, command, map[string]string{"PATH": os.Getenv("PATH")})
 }
 
 // runProcess returns what a process wrote, secrets included, and its exit code. It kills the process if ctx ends first.

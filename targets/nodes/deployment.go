@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -108,7 +109,13 @@ func (d *deployment) addRole(role Role) {
 		c.env.Progress = func(text string) { d.env.Progress(role.Name + ": " + text) }
 	}
 	for _, name := range role.Nodes {
-		c.nodes = append(c.nodes, newNode(name, c))
+		n := newNode(name, c)
+		if role.Spec.StartsLate && slices.Contains(d.env.Late, name) {
+			n.isLate.Store(true)
+			n.isOut.Store(true)
+			n.down.Store(true)
+		}
+		c.nodes = append(c.nodes, n)
 	}
 
 	if role.isLeftAlone() {

@@ -17,7 +17,7 @@ func (c *Cluster) startInTurn(ctx context.Context) error {
 	ctx, cancel := withStartLimit(ctx)
 	defer cancel()
 
-	for i, n := range c.nodes {
+	for i, n := range c.Members() {
 		c.env.Progress(fmt.Sprintf("starting %s (%d of %d)", n.name, i+1, len(c.nodes)))
 		if err := n.Restart(ctx); err != nil {
 			return err
@@ -26,7 +26,7 @@ func (c *Cluster) startInTurn(ctx context.Context) error {
 		// The node may be waiting for an earlier one that has exited.
 		var exited error
 		err := n.Until(ctx, func(ctx context.Context, n *Node) error {
-			for _, earlier := range c.nodes[:i] {
+			for _, earlier := range c.Members()[:i] {
 				if exited = earlier.checkCrashed(ctx); exited != nil {
 					return nil
 				}

@@ -36,6 +36,7 @@ func (m membership) finishRemoval(ctx context.Context, n *Node) error {
 		return err
 	}
 	n.leaving.Store(false)
+	n.isOut.Store(true)
 	return nil
 }
 
@@ -64,6 +65,7 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 	if err := harness.AllowOtherFaults(ctx, func() error { return m.cluster.spec.Add(ctx, m.cluster, node) }); err != nil {
 		return fmt.Errorf("cannot add %s to the cluster: %w", node, err)
 	}
+	n.isOut.Store(false)
 	if err := n.Restart(ctx); err != nil {
 		return err
 	}
@@ -85,6 +87,14 @@ func (m membership) awaitJoin(ctx context.Context, n *Node) {
 
 // Members returns the names of the current members.
 func (m membership) Members(ctx context.Context) (names []string, err error) {
+	if m.cluster.spec.Listed == nil {
+		for _, n := range m.cluster.nodes {
+			if !n.isOut.Load() {
+				names = append(names, n.name)
+			}
+		}
+		return names, nil
+	}
 	err = harness.AllowOtherFaults(ctx, func() (err error) {
 		names, err = m.cluster.spec.Listed(ctx, m.cluster)
 		return err

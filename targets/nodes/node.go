@@ -44,6 +44,8 @@ type Node struct {
 	down    atomic.Bool
 	isOff   atomic.Bool // since a power loss, no process has started
 	leaving atomic.Bool // its removal from the membership has begun, but is not confirmed
+	isOut   atomic.Bool // it has been removed from the membership, or has yet to be added
+	isLate  atomic.Bool // it was left out of the first cluster, and has not started since
 	ended   sync.Map    // has the names of the processes that were ended alone
 	forced  sync.Map    // has the names of the processes that were killed because they outlasted a stop
 	warned  sync.Map    // has the names of the processes for which the report says so
@@ -274,6 +276,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.down.Store(false)
+	n.isLate.Store(false)
 	return nil
 }
 

@@ -39,6 +39,9 @@ func withStartLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // waitReady forms the cluster and waits until it is ready.
 func (c *Cluster) waitReady(ctx context.Context) error {
+	if len(c.Members()) == 0 { // the whole role starts late
+		return nil
+	}
 	ctx, cancel := withStartLimit(ctx)
 	defer cancel()
 	if c.spec.Form != nil {
@@ -89,7 +92,7 @@ func (e exitError) IsJoiner() bool { return e.node != e.node.cluster.nodes[0] }
 func (e exitError) ExitCode() int { return e.code }
 
 func (c *Cluster) askVersion(ctx context.Context) error {
-	if c.spec.Version == nil {
+	if c.spec.Version == nil || c.nodes[0].isLate.Load() {
 		return nil
 	}
 	asking, cancel := context.WithTimeout(ctx, askLimit)
@@ -120,7 +123,7 @@ func (c *Cluster) ready(ctx context.Context, check func(context.Context, *Node) 
 	c.env.Progress(fmt.Sprintf("0 of %s ready", prose.Counted(len(c.nodes), "node")))
 	waiting, giveUp := context.WithCancel(ctx) // the others may wait for one that has ended
 	defer giveUp()
-	if err := inParallel(c.nodes, func(n *Node) error {
+	if err := inParallel(c.Members(), func(n *Node) error {
 		err := n.Until(waiting, check)
 		mu.Lock()
 		defer mu.Unlock()
@@ -264,7 +267,7 @@ func (c *Cluster) leaders(ctx context.Context) ([]string, error) {
 		select {
 		case name := <-votes:
 			counted[name]++
-			if name != "" && counted[name] > len(c.nodes)/2 {
+			if name != "" && counted[name] > len(c.Members())/2 {
 				return []string{name}, nil
 			}
 		case <-ctx.Done():
@@ -328,8 +331,13 @@ func (c *Cluster) retry(ctx context.Context, check func(context.Context) error) 
 
 // A cluster implements harness.Leaders and harness.Members only if its Spec has the functions for them.
 type (
-	leaderCluster struct{ *Cluster }
-	memberCluster struct {
+	leaderCluster   struct{ *Cluster }
+	deployedCluster struct{ *Cluster } // one level deeper, so that the method Members is that of the membership
+	memberCluster   struct {
+		deployedCluster
+		membership
+	}
+	ledMemberCluster struct {
 		leaderCluster
 		membership
 	}
@@ -337,9 +345,11 @@ type (
 
 // withCapabilities returns the cluster with the optional interfaces that its Spec supports.
 func (c *Cluster) withCapabilities() harness.Cluster {
-	switch changes := c.spec.Remove != nil && c.spec.Add != nil && c.spec.Listed != nil; {
+	switch changes := c.spec.Remove != nil && c.spec.Add != nil; {
 	case c.led && changes:
-		return memberCluster{leaderCluster{c}, membership{c}}
+		return ledMemberCluster{leaderCluster{c}, membership{c}}
+	case changes:
+		return memberCluster{deployedCluster{c}, membership{c}}
 	case c.led:
 		return leaderCluster{c}
 	}

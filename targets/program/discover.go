@@ -99,7 +99,7 @@ type explorer struct {
 // explore starts the cluster, observes it, and stops it.
 func (e *explorer) explore(ctx context.Context) (err error) {
 	p := e.Plan
-	p.Runtime = harness.NativeRuntime
+	p.Runtime, p.Scenario = harness.NativeRuntime, nil
 	if len(p.Calls)+len(p.Client) == 0 {
 		p.Speaks = cmp.Or(p.Speaks, "http")
 		p.EmptyIf, p.MismatchIf, p.FailedIf, p.ElsewhereIf = "", "", "", "" // they are refused until there are templates

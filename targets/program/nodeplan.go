@@ -96,7 +96,12 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 	about := np.clients.About()
 	about.Promises = np.promises
 	about.Runtimes = runtimes
-	about.Prototype = nodes.Spec{}.Prototype
+	var spec nodes.Spec
+	np.clients.AddMembership(&spec, nil)
+	about.Prototype = spec.Prototype
+	if np.plan.Rejoins {
+		about.SurvivesDiskLoss = "the plan"
+	}
 	about.Failover = np.plan.Failover
 	about.Invariants = np.invariants(np.plan.Checks)
 	if len(np.plan.Calls) == 0 && len(np.promises) > 0 && np.promises[0].Includes(harness.ReadUncommitted) {

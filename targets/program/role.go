@@ -69,6 +69,7 @@ func newRole(whole plans.Plan, given plans.Role, all harness.Roles) (role, error
 	r.Role, _ = all.Named(given.Name)
 	p.Nodes = len(r.Nodes)
 	p.Runtime = whole.Runtime
+	p.Scenario = whole.Scenario // for the files that its commands need
 	p.Env = variablesOf(slices.Concat(whole.Env, p.Env))
 	p.Show = slices.Concat(whole.Show, p.Show)
 	p.Checks = slices.DeleteFunc(slices.Clone(whole.Checks), func(c plans.Check) bool { // for the files that they need

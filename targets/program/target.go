@@ -58,6 +58,9 @@ func Target(p plans.Plan) (harness.Target, error) {
 	case len(p.Tests) > 0:
 		return nil, advice.Refuse("tests run in the services of a Compose project, but the plan has none").
 			Try(`describe the servers in a Compose file and name it with "compose", or remove "tests"`)
+	case len(p.Roles) > 0 && p.AddMember+p.RemoveMember != "":
+		return nil, advice.Refuse(`a plan with roles cannot have "add_member" or "remove_member"`).
+			Try(`change the members with steps such as "in db1: COMMAND"`)
 	case len(p.Roles) > 0:
 		return newRoleSet(p)
 	}

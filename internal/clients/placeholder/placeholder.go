@@ -28,7 +28,7 @@ var (
 	aboutNodes = regexp.MustCompile(`\{(name\}|ip\}|number\}|(all|others)(-spaced)?:|joiners:|founder:)`)
 	aboveHere  = regexp.MustCompile(`\{here\}((?:/\.\.)+)([^\w.-]|$)`)
 	// spacedStart matches the start of a placeholder whose text may be several arguments.
-	spacedStart = regexp.MustCompile(`(?:^|[^$])(\{(?:joiners|founder|all-spaced|others-spaced):)`)
+	spacedStart = regexp.MustCompile(`(?:^|[^$])(\{(?:joiners|founder|added|all-spaced|others-spaced):)`)
 )
 
 // balanced returns the pattern of a text whose braces are paired, and nested up to a depth.
@@ -86,6 +86,8 @@ func (p Values) expand(text, space string) string {
 			return joinSpaced(p.repeat(inner, p.Name, space), space)
 		case "{founder:" + inner + "}":
 			return textIf(index == 0, p.expand(inner, space))
+		case "{added:" + inner + "}":
+			return textIf(p.Joining, p.expand(inner, space))
 		case "{joiners:" + inner + "}":
 			return textIf(index != 0, p.expand(inner, space))
 		}
@@ -168,7 +170,7 @@ func checkBraces(text string, strict bool) error {
 		case inner == "", slices.Contains(misspelled, word), nearList && aboutNodes.MatchString(inner):
 			return advice.Refuse("unknown placeholder %s", strings.ReplaceAll(whole, "\n", " ")).
 				Try("use {name}, {number}, {ip}, {data}, {here}, {env:NAME}, {all:TEXT}, {others:TEXT}, " +
-					"{all-spaced:TEXT}, {others-spaced:TEXT}, {founder:TEXT} or {joiners:TEXT}")
+					"{all-spaced:TEXT}, {others-spaced:TEXT}, {founder:TEXT}, {joiners:TEXT} or {added:TEXT}")
 		}
 		if err := checkBraces(inner, strict); err != nil {
 			return err

@@ -89,5 +89,8 @@ func (n Name) LimitsMemory() bool {
 	return slices.ContainsFunc(strings.Split(n.Argument, ","), func(limit string) bool { return strings.HasPrefix(limit, "memory=") })
 }
 
+// IsAdmin reports whether the fault is an operator's command, and nothing else.
+func (n Name) IsAdmin() bool { return n.Kind == "admin" }
+
 // IsUpgrade reports whether the fault is an upgrade, for which a plan needs a second version.
 func (n Name) IsUpgrade() bool { return n.Kind == "upgrade" }

@@ -9,6 +9,7 @@ const (
 	Contracts     = 40_000_000
 	Requests      = 50_000_000 // the named requests of the load
 	RequestProbes = 60_000_000 // the named requests outside the load
+	Steps         = 70_000_000 // the named requests of a scenario
 )
 
 const valuesPerContract = 10

@@ -78,7 +78,8 @@ func (f *Facts) faultResults() []record.FaultResult {
 			continue
 		}
 		result := record.FaultResult{
-			ID: s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
+			Step: s.Step,
+			ID:   s.ID, Lane: s.Lane, Fault: s.Fault, Detail: s.Detail, State: string(s.State),
 			Nodes: append([]string{}, s.Nodes...), Sides: s.Sides, OneWay: s.OneWay, // never null
 			StartMS: latency.Millis(cmp.Or(s.Start, s.Began)), TookEffect: s.TookEffect, Evidence: s.Evidence, Error: s.Error,
 			OpsOverlapping: exposed[i].ConcurrentOps, Sites: s.Sites, Event: s.Event, Effects: s.Effects,

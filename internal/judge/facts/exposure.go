@@ -107,6 +107,9 @@ func (f *Facts) timeForFaults() time.Duration {
 	if f.Info.Tests != nil {
 		return min(f.Info.TimeLimit, f.Info.LoadEnd)
 	}
+	if f.Info.IsScenario() {
+		return Never
+	}
 	return f.Info.TimeLimit
 }
 

@@ -122,6 +122,7 @@ func (s Service) failsEverywhere(writes bool, f string) bool {
 
 // NormalService is how a cluster served its clients during the load, and so how it must serve them after the faults.
 type NormalService struct {
+	writers []string // of which one must serve writes, even if the load has not tried that
 	load    Service
 	healthy Service // before the first fault
 	Ready   bool    // the target says that all nodes have recovered
@@ -142,7 +143,16 @@ func NormalServiceOf(h history.History, info record.RunInfo) NormalService {
 		}
 	}
 	lastHeal, _ := LastHeal(h)
+	var writers []string
+	mayWrite := func(f string) bool {
+		p := history.Pair{F: f, Declared: info.Accesses[f]}
+		return p.Access() != history.Reads
+	}
+	if info.IsScenario() && slices.ContainsFunc(info.Kinds, mayWrite) { // its few operations do not show what is normal
+		writers = info.ServingNodes()
+	}
 	return NormalService{
+		writers: writers,
 		load:    ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() }),
 		healthy: ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() && p.End >= 0 && p.Return <= firstFault }),
 		Ready:   info.Recovered,
@@ -178,6 +188,13 @@ func (n NormalService) Shortfalls(now Service) []Shortfall {
 			case !n.isHealthyReplica(after, now):
 				ofNodes = append(ofNodes, Shortfall{Attempts: after})
 			}
+		}
+	}
+	for _, node := range n.writers {
+		after := now.of(streamOf(record.Attempts{Node: node, Writes: true}))
+		isListed := func(s Shortfall) bool { return s.Node == node && s.Writes }
+		if !now.ServedAnywhere(true) && !slices.ContainsFunc(ofCluster, isListed) {
+			ofCluster = append(ofCluster, Shortfall{Attempts: after, Everywhere: true})
 		}
 	}
 	return slices.Concat(ofCluster, ofNodes, n.shortfallsOfFunctions(now))

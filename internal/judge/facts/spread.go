@@ -24,7 +24,7 @@ type Spread struct {
 
 func (f *Facts) spread() Spread {
 	info := f.Info
-	if err := info.Require.CheckNames(info); err != nil || info.Application == nil {
+	if err := info.Require.CheckNames(info); err != nil || info.Application == nil || info.IsScenario() {
 		return Spread{Err: err}
 	}
 

@@ -56,7 +56,8 @@ var unreachedSituations = &Rule{
 	Doc: "The default faults put a replicated system through these situations: " + prose.And(situationNames()) + ". " +
 		"If the cluster names no leader, each node has the leader's turn. A valid verdict names each situation that " +
 		"the run did not reach.",
-	Remedy: remedy.Textf("leave the %s open, and use a runtime that has every fault", remedy.Set("time-limit")),
+	Remedy:       remedy.Textf("leave the %s open, and use a runtime that has every fault", remedy.Set("time-limit")),
+	OfRandomLoad: true,
 	Apply: func(p *Pass) {
 		if p.Outcome.Verdict != consistency.Valid || !hasStandardFaults(p.History) {
 			return

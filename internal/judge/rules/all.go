@@ -32,6 +32,7 @@ var All = []*Rule{
 	failedAssertions,
 	crashes,
 	failedTests,
+	failedExpectations,
 	twoLeaders,
 	differentEntries,
 	removedEntries,
@@ -44,6 +45,7 @@ var All = []*Rule{
 	// What may hide a violation.
 	findingsConfirmed,
 	runFinished,
+	stepsHappened,
 	planChecksDecided,
 	assertionsRead,
 	assertionsCompiledIn,

@@ -87,8 +87,9 @@ var waitsWaited = &Rule{
 	Doc: "A call with until must have had to wait at least once. Otherwise its condition may also match work that is not done. This " +
 		"applies with the default faults, and if the call succeeded while a whole service without clients or users was down. Other " +
 		"runs get a note.",
-	Remedy:    remedy.Textf("make the condition after until match only finished work; if the work is never pending, remove until"),
-	Condition: &Condition{Stored: "each call with until had to wait", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: InDetail},
+	Remedy:       remedy.Textf("make the condition after until match only finished work; if the work is never pending, remove until"),
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "each call with until had to wait", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: InDetail},
 	Apply: func(p *Pass) {
 		for _, f := range p.Info.Kinds {
 			calls := p.History.Pairs

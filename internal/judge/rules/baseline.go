@@ -25,7 +25,8 @@ var workedWithoutFaults = &Rule{
 		"itself. Any other failures or lasting changes that occur without faults get a note.",
 	Remedy: remedy.Textf("give the application enough data for the whole run; if it is too slow for the load, set a lower %s or a longer %s",
 		remedy.Set("rate"), remedy.Set("op-timeout")),
-	Condition: &Condition{Stored: "the application worked without faults", Cause: cause.UnmetRule, Advice: InDetail},
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "the application worked without faults", Cause: cause.UnmetRule, Advice: InDetail},
 	Apply: func(p *Pass) {
 		u := p.UnderLoad()
 		if len(u.NeverWorked) > 0 {

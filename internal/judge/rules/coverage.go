@@ -26,8 +26,9 @@ var enoughOperations = &Rule{
 	Only:  clientRuns,
 	Doc: fmt.Sprintf("Each type of operation must succeed at least %d times, in the load or in the final reads.",
 		EnoughOK),
-	Remedy:    remedy.Textf("look at the errors of the operation; if it is only slow, use a longer %s", remedy.Set("time-limit")),
-	Condition: &Condition{Stored: "every type of operation succeeded often enough", Cause: cause.FewOperations},
+	Remedy:       remedy.Textf("look at the errors of the operation; if it is only slow, use a longer %s", remedy.Set("time-limit")),
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "every type of operation succeeded often enough", Cause: cause.FewOperations},
 	Apply: func(p *Pass) {
 		pairs := p.Intact().History.Pairs
 		successes := map[string]int{}
@@ -57,12 +58,13 @@ var enoughOperations = &Rule{
 }
 
 var everyNodeServed = &Rule{
-	ID:        "every-node-served",
-	Stage:     Require,
-	Only:      clientRuns,
-	Doc:       "At least one operation of the load must succeed on each node that has clients, unless its files were damaged.",
-	Remedy:    remedy.Textf("look at that node's errors and log, and use a %s of at least one client for each node", remedy.Set("concurrency")),
-	Condition: &Condition{Stored: "every node served requests", Cause: cause.SilentNode},
+	ID:           "every-node-served",
+	Stage:        Require,
+	Only:         clientRuns,
+	Doc:          "At least one operation of the load must succeed on each node that has clients, unless its files were damaged.",
+	Remedy:       remedy.Textf("look at that node's errors and log, and use a %s of at least one client for each node", remedy.Set("concurrency")),
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "every node served requests", Cause: cause.SilentNode},
 	Apply: func(p *Pass) {
 		hasServed := map[string]bool{}
 		for i := range p.History.Pairs {

@@ -21,8 +21,9 @@ var someFaultWorked = &Rule{
 	Only:  runs,
 	Doc: "If faults were planned, at least one must have taken effect while an operation was in progress, and have met its prerequisites, " +
 		"such as an earlier acknowledged write.",
-	Remedy:    strengthenFault,
-	Condition: &Condition{Stored: "a fault took effect", Cause: cause.IdleFault},
+	Remedy:       strengthenFault,
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "a fault took effect", Cause: cause.IdleFault},
 	Apply: func(p *Pass) {
 		switch idle := p.Idle(); {
 		case len(p.History.Strikes) == 0:
@@ -40,8 +41,9 @@ var everyFaultWorked = &Rule{
 	Only:  runs,
 	Doc: "Each fault that you or the target chose, and that was due within the time limit, must have taken effect at least once. This does " +
 		"not apply to the faults of a swarm, or to an application's default faults that were injected.",
-	Remedy:    strengthenFault,
-	Condition: &Condition{Stored: "every fault took effect", Weight: Sensitivity, Cause: cause.IdleFault},
+	Remedy:       strengthenFault,
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "every fault took effect", Weight: Sensitivity, Cause: cause.IdleFault},
 	Apply: func(p *Pass) {
 		// If none took effect at all, the rule some-fault-worked says so.
 		if idle := p.Idle(); len(idle.Due) > 0 && idle.Effective > 0 {
@@ -55,7 +57,8 @@ var idleOptionalFaults = &Rule{
 	Stage: Remark,
 	Doc: "A note names each other fault that never took effect. A valid verdict is marked as incomplete if you or the target chose that " +
 		"fault, as when it was scheduled after the time limit.",
-	Remedy: remedy.Textf("use a longer %s, or make the fault longer or more severe", remedy.Set("time-limit")),
+	Remedy:       remedy.Textf("use a longer %s, or make the fault longer or more severe", remedy.Set("time-limit")),
+	OfRandomLoad: true,
 	Apply: func(p *Pass) {
 		for _, f := range p.Idle().Optional {
 			if f.Tried || !p.Info.StoppedAtViolation {
@@ -140,7 +143,8 @@ var untestedFailover = &Rule{
 	Doc: "If faults on a minority stopped the other nodes' writes, and none lasted until they resumed, no failover was tested. The " +
 		"verdict stays, because a system need not have a failover. A run with a finding, a long outage or unreliable timing gets no " +
 		"such note.",
-	Remedy: remedy.Textf("if the system can fail over, use a longer %s", remedy.Set("fault-duration")),
+	Remedy:       remedy.Textf("if the system can fail over, use a longer %s", remedy.Set("fault-duration")),
+	OfRandomLoad: true,
 	Apply: func(p *Pass) {
 		m := p.Metrics
 		if m.Failover.Stalls > 0 && len(p.Outcome.Confirmed) == 0 && m.UnreliableTiming == "" && m.LongOutage == nil {

@@ -183,7 +183,8 @@ var untestedCrashes = &Rule{
 	Only:  ownTests,
 	Doc: "The default faults stop no node, because tests in this layout may assume that. A valid run gets a note unless " +
 		"some fault has restarted a node.",
-	Remedy: remedy.Textf("use %s", remedy.Set("nemesis", CrashFaults)),
+	Remedy:       remedy.Textf("use %s", remedy.Set("nemesis", CrashFaults)),
+	OfRandomLoad: true,
 	Apply: func(p *Pass) {
 		restarts := func(s history.Strike) bool { return s.Struck() && s.Effects.Restarts }
 		if p.Outcome.Verdict == consistency.Valid && !slices.ContainsFunc(p.History.Strikes, restarts) {

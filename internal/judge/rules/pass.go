@@ -83,7 +83,7 @@ const (
 
 // Run applies the rule, and returns its report.
 func (r *Rule) Run(f *facts.Facts, s State, tools Tools) Report {
-	if r.Only != nil && !r.Only.Includes(f) {
+	if r.Only != nil && !r.Only.Includes(f) || r.OfRandomLoad && f.Info.IsScenario() {
 		return Report{}
 	}
 	p := &Pass{Facts: f, State: s, Tools: tools, rule: r}

@@ -20,8 +20,10 @@ var raisePower = remedy.Textf("use fewer %s or a longer %s; if many operations o
 	remedy.Set("keys"), remedy.Set("time-limit"))
 
 // NeedsPower reports whether the verdict on a record depends on its detection power. That of an imported history does not, because others
-// chose what it records.
-func (s State) NeedsPower(rec facts.Record) bool { return rec.IsRun() && s.ClaimsAbsence() }
+// chose what it records, and neither does that of a scenario.
+func (s State) NeedsPower(rec facts.Record) bool {
+	return rec.IsRun() && !rec.Info.IsScenario() && s.ClaimsAbsence()
+}
 
 var powerMeasured = &Rule{
 	ID:    "power-measured",
@@ -51,8 +53,9 @@ var enoughPower = &Rule{
 	Doc: fmt.Sprintf("The checker must notice at least %s of the violations that capsize plants in a copy of the history, for each kind that "+
 		"can break a promised or required guarantee. A kind that the run has really shown is exempt. The power is not measured once "+
 		"there is a violation.", prose.Percent(checking.EnoughPower)),
-	Remedy:    raisePower,
-	Condition: &Condition{Stored: " would have been detected", IsSuffix: true, Weight: Sensitivity, Cause: cause.LowPower},
+	Remedy:       raisePower,
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: " would have been detected", IsSuffix: true, Weight: Sensitivity, Cause: cause.LowPower},
 	Apply: func(p *Pass) {
 		for _, kind := range slices.Sorted(maps.Keys(p.Power.Noticed)) {
 			// Violations are planted only in the keys without real ones.

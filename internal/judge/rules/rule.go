@@ -29,6 +29,8 @@ type Rule struct {
 	OfPrefix bool
 	// Only is nil if the rule applies to every record.
 	Only *Scope
+	// OfRandomLoad marks a rule about the amount of evidence in a random load, which does not apply to a scenario.
+	OfRandomLoad bool
 	// After has the rules of the same stage whose reports this rule sees, together with those that they see. It sees no others.
 	After []*Rule
 	// Doc states the rule for users, in sentences and with its thresholds.

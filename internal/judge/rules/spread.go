@@ -131,8 +131,9 @@ var dependencyNoticed = &Rule{
 	Only:  applications,
 	Doc: "With the default faults, some request must notice the faults of at least one dependency. Any other service whose faults no " +
 		"request noticed is named in a note.",
-	Remedy:    remedy.Textf("add a request that uses the dependency to the plan's calls, or state its fallback with %s", remedy.Set("require")),
-	Condition: &Condition{Stored: "a request noticed the fault of a dependency", Weight: Sensitivity, Cause: cause.UnmetRule},
+	Remedy:       remedy.Textf("add a request that uses the dependency to the plan's calls, or state its fallback with %s", remedy.Set("require")),
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "a request noticed the fault of a dependency", Weight: Sensitivity, Cause: cause.UnmetRule},
 	Apply: func(p *Pass) {
 		grid := p.Spread().Grid
 		if grid == nil || len(grid.Untested) == 0 || len(grid.Requests) == 0 {

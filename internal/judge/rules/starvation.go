@@ -17,7 +17,8 @@ var starvedNodes = &Rule{
 	Stage: Excuse,
 	Only:  runs,
 	Doc: "Some findings say only that something took too long: a failure to recover, replicas that still differ, a " +
-		"check that still fails, a lease that does not expire, and writes that repeated final reads still lack. " +
+		"check that still fails, a failed expectation, a lease that does not expire, and writes that repeated " +
+		"final reads still lack. " +
 		"Outside simulation, capsize measures how long the nodes' threads wait for a CPU. If one waited for most of " +
 		"the time, during most of such a finding, the run is inconclusive. This needs Linux.",
 	Remedy: UnloadHost,
@@ -29,7 +30,7 @@ var starvedNodes = &Rule{
 				continue
 			}
 			waiting := waitOf(c, p.Record)
-			if starved := overlap(p.Info.Starved, waiting); 2*starved > waiting.To-waiting.From {
+			if starved := overlap(p.Info.Starved, waiting); 2*starved > max(waiting.To-waiting.From, 0) {
 				p.Excuse(c, Unproven, fmt.Sprintf("%s, but %s", c.Summary,
 					facts.DescribeOverload("the nodes lacked a CPU for "+prose.HowLong(starved)+" of that time")))
 			}
@@ -42,13 +43,16 @@ func dependsOnTime(c Claim, info record.RunInfo) bool {
 		!slices.ContainsFunc(info.Promises, func(g consistency.Guarantee) bool {
 			return g.Includes(consistency.ReadYourWrites)
 		})
-	return c.Lapse != nil || c.Rule == failedPlanChecks || c.Name == consistency.Divergence ||
-		c.Guarantee == consistency.Expires || isAwaitedWrite
+	return c.Lapse != nil || c.Rule == failedPlanChecks || c.Rule == failedExpectations ||
+		c.Name == consistency.Divergence || c.Guarantee == consistency.Expires || isAwaitedWrite
 }
 
 // waitOf returns the time that the system had before a finding: from the latest heal until the next fault or the end.
 func waitOf(c Claim, rec facts.Record) record.Period {
 	waiting := record.Period{To: rec.History.Duration()}
+	for _, step := range rec.Info.Steps { // a command leaves no trace in the history
+		waiting.To = max(waiting.To, step.End)
+	}
 	for _, r := range rec.Info.Aftermath.Relapses {
 		waiting.To = max(waiting.To, r.To)
 	}

@@ -38,8 +38,9 @@ var recoveriesDecided = &Rule{
 	Only:  applications,
 	Doc: "When the time allowed for a recovery is over, each call must either work as before or have kept failing. " +
 		"Failures that persist but are too rare for a finding get a note.",
-	Remedy:    remedy.Textf("find out from the services' logs why some requests still fail"),
-	Condition: &Condition{Stored: "the recovery from every fault was decided", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: OwnRemedy},
+	Remedy:       remedy.Textf("find out from the services' logs why some requests still fail"),
+	OfRandomLoad: true,
+	Condition:    &Condition{Stored: "the recovery from every fault was decided", Weight: Sensitivity, Cause: cause.UnmetRule, Advice: OwnRemedy},
 	Apply: func(p *Pass) {
 		u := p.UnderLoad()
 		if len(u.Slight) > 0 && len(u.Setbacks)+len(u.Undecided) == 0 {
@@ -100,7 +101,8 @@ var failureUnderLoad = &Rule{
 		Means:   "The traffic between a service and a dependency stays much higher or lower after a heal.",
 		Example: "A service marks its cache as down, and never uses it again.",
 	}},
-	Condition: available,
+	OfRandomLoad: true,
+	Condition:    available,
 	Apply: func(p *Pass) {
 		var reported []string
 		report := func(f record.Finding, lapse Lapse) {

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
@@ -28,6 +29,9 @@ func (p *printer) slowRow(hit, others unserved) {
 
 // silence writes for how long the nodes served no reads, and no writes, during each kind of fault. An application has its grid instead.
 func (p *printer) silence(r harness.Results) {
+	if slices.ContainsFunc(r.Faults, func(f record.FaultResult) bool { return f.Step > 0 }) {
+		return // the few operations of a scenario do not measure an outage
+	}
 	if g := spreadOf(r); g != nil {
 		p.grid(g)
 		return

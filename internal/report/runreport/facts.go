@@ -231,9 +231,10 @@ func neverInjected(names []string, faults []record.FaultResult) string {
 	return "the time limit expired before " + listed + " could be injected"
 }
 
-// lengthOfLoad is the time limit, unless paced faults have ended the load.
+// lengthOfLoad is the time limit, unless paced faults or a scenario have ended the load.
 func lengthOfLoad(in figure.Input) time.Duration {
-	if slices.ContainsFunc(in.History.Strikes, func(s history.Strike) bool { return s.Paced }) && in.Info.LoadEnd > 0 {
+	isPaced := slices.ContainsFunc(in.History.Strikes, func(s history.Strike) bool { return s.Paced })
+	if (isPaced || in.Info.IsScenario()) && in.Info.LoadEnd > 0 {
 		return in.Info.LoadEnd
 	}
 	return in.Info.TimeLimit

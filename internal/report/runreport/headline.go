@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/judge/rules"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -57,7 +58,7 @@ func judgement(r harness.Results) string {
 	f, target := r.Findings[0], cmp.Or(layout.TargetName(r.Target), "the history")
 	broken := func(all []harness.Guarantee) string { return layout.Clean(string(f.Breaks(all)), 40) }
 	switch {
-	case figure.InvariantOf(f, r) != nil, figure.IsOwnFailure(f):
+	case figure.InvariantOf(f, r) != nil, figure.IsOwnFailure(f), strings.HasPrefix(f.Name, rules.FailedExpectation):
 		return strings.TrimSuffix(layout.Sentence(f.Explanation), ".")
 	case f.Required:
 		return violates(broken(r.Require.Guarantees)) + ", which you required"

@@ -44,6 +44,7 @@ type Page struct {
 	Cycle         []figure.CycleRow
 	Stack         string // of a crash
 	Changes       []Change
+	Steps         []stepRow
 	Invariants    []invariantRow
 	KnownBugs     []layout.BugNote
 	Terms         []term
@@ -142,6 +143,7 @@ func PageOf(in figure.Input) Page {
 	p.Metrics = pageSection(in, metricsTitle)
 	p.Accounting = pageSection(in, checksTitle)
 	p.Setup = pageSection(in, setupTitle)
+	p.Steps = stepRows(r)
 	p.Invariants = invariantRows(r)
 	p.NeverInjected = neverInjectedText(in.History.Strikes)
 	p.LeftOut = omissionRows(r)

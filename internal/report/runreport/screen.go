@@ -31,6 +31,7 @@ type textLayout struct {
 	rows     int // the most rows of the grid
 	headline int // the most lines of the verdict; 0 means all
 	requests int // the most columns of the grid; 0 means all
+	stepRows int // the most steps of a scenario; 0 means all
 	changed  []Change
 
 	rowPerService bool // the grid has only the worst of each service's faults
@@ -71,7 +72,11 @@ func reductionsOf(in figure.Input, hasAdvice bool) []func(*textLayout) {
 		func(l *textLayout) { l.leaders = 0 },
 		keepRemarks(1),
 		keepRemarks(essentialRemarks),
+		func(l *textLayout) { l.noTimeline = l.noTimeline || len(r.Steps) > 0 },
 		func(l *textLayout) { l.noExplanation = true },
+		func(l *textLayout) { l.stepRows = 11 },
+		func(l *textLayout) { l.stepRows = 8 },
+		func(l *textLayout) { l.stepRows = 5 },
 		func(l *textLayout) { l.changed = l.changed[:min(len(l.changed), 1)] },
 		func(l *textLayout) { l.requests = 4 },
 		func(l *textLayout) { l.rows = 6 },
@@ -123,6 +128,7 @@ func evidenceLines(in figure.Input, options layout.TextOptions, limits textLayou
 
 	p.result(in, options.Runs)
 	p.trouble(r)
+	p.steps(r)
 	p.counterexample(in)
 	if !p.noAvailability {
 		p.silence(r)

@@ -44,6 +44,7 @@ func Text(w io.Writer, in figure.Input, options layout.TextOptions) error {
 	p := newPrinter(options)
 	p.changed = ChangesOf(in)
 	p.result(in, options.Runs)
+	p.steps(in.Results)
 	p.counterexample(in)
 	p.full(in)
 	_, err := w.Write(p.Out.Bytes())
@@ -146,6 +147,9 @@ func Brief(r harness.Results) string {
 		if r.Workload == testcommand.Workload {
 			text = "no failures in " + prose.Counted(r.Ops.Total, operationNoun(r))
 		}
+		if len(r.Steps) > 0 {
+			text = "every step happened, with " + text
+		}
 		if n := len(figure.InjectedFaults(r.Faults)); n > 0 {
 			text += " under " + prose.Counted(n, "fault")
 		}
@@ -188,7 +192,7 @@ func (p *printer) counterexample(in figure.Input) {
 		p.Line("")
 	}
 	p.changes(p.changed)
-	if !p.noTimeline || len(f.Ops) == 0 {
+	if len(f.Ops) == 0 || !p.noTimeline && !stepsShowProof(r) {
 		p.drawing(f, r, figure.LeadershipsOf(in.Events, in.Info.Roles))
 	}
 	if text := exampleText(f, r.Phrases); text != "" && !p.noExplanation {

@@ -16,13 +16,14 @@ type loadTime struct {
 	round      time.Duration // the expected time of the standard faults, or 0
 	isOneRound bool          // the load ends with them
 	startup    time.Duration // of the cluster
+	steps      int           // of a scenario, whose length is unknown
 }
 
 // windDown is roughly how long a run continues after its last fault if nothing has gone wrong: for the final reads, the checks and the stop.
 const windDown = 15 * time.Second
 
 func loadTimeOf(test harness.Test) loadTime {
-	l := loadTime{limit: test.TimeLimit, startup: harness.AboutOf(test.Target).Startup}
+	l := loadTime{limit: test.TimeLimit, startup: harness.AboutOf(test.Target).Startup, steps: len(test.Scenario.Steps)}
 	for _, lane := range test.Nemesis {
 		if standard, ok := lane.(nemesis.Standard); ok {
 			l.round = standard.ExpectedTime()
@@ -34,6 +35,9 @@ func loadTimeOf(test harness.Test) loadTime {
 
 // String returns the time limit, or without one, an estimate for the whole run.
 func (l loadTime) String() string {
+	if l.steps > 0 {
+		return prose.Counted(l.steps, "step")
+	}
 	if l.isOneRound {
 		return "about " + prose.HowLong((l.startup + l.round + windDown).Round(5*time.Second))
 	}
@@ -67,6 +71,8 @@ func (l loadTime) progress(s harness.Status) runner.Progress {
 // simulatedProgress describes a load of which some is done, which took so long on the clock of this machine.
 func (l loadTime) simulatedProgress(done, took time.Duration) (p runner.Progress) {
 	switch {
+	case l.steps > 0:
+		p.Done = prose.HowLong(done.Truncate(time.Second))
 	case !l.isOneRound:
 		p = progressOf(done, l.limit, took, prose.HowLong(l.limit))
 	case done <= l.round:

@@ -29,11 +29,11 @@ func needsFile(p plans.Plan) bool {
 func Command(p, usual plans.Plan) cmdline.Command {
 	p, usual = p.WithoutSecrets(), usual.WithoutSecrets()
 	storedPlan := cmdline.New("run", store.ReproFile)
-	what, fromFile := p.Target, p.Schedule != nil || needsFile(p)
+	what, fromFile := p.Target, p.ListsFaults() || needsFile(p)
 	if fromFile {
 		what = p.File
 	}
-	if what != "" && p.Schedule == nil && fromFile {
+	if what != "" && !p.ListsFaults() && fromFile {
 		file, err := fileOf(p)
 		if err != nil { // a plan for many runs cannot be run
 			return storedPlan

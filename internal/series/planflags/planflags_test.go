@@ -70,6 +70,8 @@ func randomPlan(t *testing.T, rng *rand.Rand, keys []plankey.Key) plans.Plan {
 			*field = new(rng.Uint64())
 		case *[]nemesis.Line:
 			*field = []nemesis.Line{{At: time.Duration(rng.IntN(9000)) * time.Millisecond, For: time.Second, Fault: "kill:one"}}
+		case *plans.Steps:
+			*field = plans.Steps{"kill:n1 for 1s", "in n1: echo " + fmt.Sprintf("%q", text())}
 		case *nights.Accepted:
 			*field = nights.Accepted{text(): "see " + text()}
 		case *plans.Checks:

@@ -115,7 +115,8 @@ func RunInWorker(ctx context.Context, out string, job Job) Result {
 	}
 
 	// The timeout is independent of ctx, because an interrupted worker needs time to heal the cluster and check.
-	timeout, cancel := context.WithTimeout(context.Background(), job.Plan.StartTimeout+job.Plan.TimeLimit+req.Budget.Time+extraTime)
+	longest := job.Plan.StartTimeout + job.Plan.LongestLoad() + req.Budget.Time + extraTime
+	timeout, cancel := context.WithTimeout(context.Background(), longest)
 	defer cancel()
 
 	stdout := responseWriter{onPhase: job.Enter}

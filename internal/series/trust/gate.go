@@ -14,6 +14,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/host/secret/credential"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/report/layout"
+	"github.com/capsize-dev/capsize/internal/scenario"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
@@ -52,7 +53,7 @@ func (g *Gate) AdmitPlan(p plans.Plan, from string) error {
 		}
 		return g.admit(p.Commands(), from, ofCompose)
 	}
-	if p.IsProgram() {
+	if p.IsProgram() || len(scenario.Commands(p.Scenario)) > 0 {
 		return g.Admit(p.Commands(), from)
 	}
 	if p.Image != "" || plankey.NamesImage(p.UpgradeTo) {

@@ -14,7 +14,7 @@ import (
 
 // faultAt returns a line of a schedule with a short fault at an event.
 func faultAt(name, event string) string {
-	return fmt.Sprintf("- {at: 3s, when: %q, for: 50ms, fault: %q}", "0s after "+event, name)
+	return fmt.Sprintf("- {at: 3s, when: %q, for: 50ms, fault: %q, optional: true}", "0s after "+event, name)
 }
 
 func (o outcome) eventsOfStrikes() (events []string) {

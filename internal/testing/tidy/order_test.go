@@ -20,6 +20,7 @@ var order = [][]string{
 	{"harness/record"},
 	{"internal/judge"},
 	{"internal/owntests"},
+	{"internal/scenario"},
 	{"harness"},
 	{"checkers"},
 	{"workloads"},

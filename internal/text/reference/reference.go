@@ -26,6 +26,7 @@ const (
 	Anomalies  File = "anomalies.md"
 	Guarantees File = "guarantees.md"
 	Rules      File = "rules.md"
+	Steps      File = "steps.md"
 )
 
 // Page lists the things of one kind.

@@ -7,7 +7,7 @@ import (
 )
 
 // spacedStart matches the start of a placeholder of a server's command whose text may be several arguments.
-var spacedStart = regexp.MustCompile(`^\{(joiners|founder|all-spaced|others-spaced):`)
+var spacedStart = regexp.MustCompile(`^\{(joiners|founder|added|all-spaced|others-spaced):`)
 
 // JoinPlaceholders returns the words of a server's command with each placeholder that a shell has split, such as
 // {joiners:-join n1:11000}, as one word again. The words stay apart wherever joining them would change the server's arguments.

@@ -80,11 +80,11 @@ anomalies:
   - target: &compacting cassandra/serial-v2,table.memtable_flush_period_in_ms=300
     control: *compacting
     control_schedule: |
-      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: kill}
+      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: kill, optional: true}
       - {<<: *compaction, at: 4s}
       - {<<: *compaction, at: 6s}
     schedule: |
-      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: unplug}
+      - &compaction {at: 2s, when: "30ms after node logs Deleting sstable: /data/data/capsize", for: 100ms, fault: unplug, optional: true}
       - {<<: *compaction, at: 4s}
       - {<<: *compaction, at: 6s}
       - {<<: *compaction, at: 8s}

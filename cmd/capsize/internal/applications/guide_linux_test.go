@@ -88,8 +88,8 @@ func TestThePagesQuoteTheExample(t *testing.T) {
 		{guide, "yaml", []string{example + "/plan.yaml"}},
 		{guide, "python", []string{example + "/app/worker.py"}},
 		{guide, "diff", []string{example + "/fix.patch"}},
-		{root + "/README.md", "yaml", []string{example + "/plan.yaml"}},
-		{root + "/README.md", "text", []string{guide, testsGuide}},
+		{root + "/README.md", "yaml", []string{example + "/plan.yaml", root + "/docs/scenarios.md"}},
+		{root + "/README.md", "text", []string{guide}},
 	} {
 		source := ""
 		for _, file := range quote.sources {

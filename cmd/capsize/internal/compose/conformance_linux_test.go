@@ -141,7 +141,7 @@ func (e example) compare(t *testing.T, want reference, runtime string) {
 // runUntilProbed returns capsize's output. It interrupts a long load, because the end of a short one could cancel the hooks.
 func (e example) runUntilProbed(w workspace, servers []string, runtime string) string {
 	// The power loss is never due, but it puts the volumes on the disks that a default run has.
-	w.write("schedule.yaml", "[{at: 10ms, for: 100ms, fault: 'stop:all'}, {at: 110s, for: 1s, fault: unplug}]")
+	w.write("schedule.yaml", "[{at: 10ms, for: 100ms, fault: 'stop:all'}, {at: 110s, for: 1s, fault: unplug, optional: true}]")
 	run := w.command("exec capsize run compose.yaml --allow-command --schedule schedule.yaml --time-limit 2m --rate 5 --seed 1 " +
 		e.flags + " --runtime " + runtime + " --members " + strings.Join(servers, ","))
 	var output strings.Builder

@@ -69,8 +69,9 @@ func TestAContainerKeepsWhatItSyncedAsAWhole(t *testing.T) {
 	w := newWorkspace(t, "testdata/syncs", "redis")
 	t.Parallel()
 	const run = "capsize run compose.yaml --runtime containers" + onePowerLoss
-	w.expect(run, exitcode.Valid)
-	w.expect(run+" --env SYNC=true", exitcode.Violation, "lines are missing")
+	const countLosses = "; echo losses: $(grep -c 'lines are missing' results/runs/latest/nodes/store/server.log)"
+	w.expect(run+countLosses, exitcode.Valid, "losses: 0")
+	w.expect(run+" --env SYNC=true"+countLosses, exitcode.Valid, "losses: [12]")
 
 	w.expect(`printf 'COPY Dockerfile /usr/bin/sudo\nUSER 1000\n' >>Dockerfile`, 0)
 	w.write("compose.yaml", "services: {store: {build: ., command: redis-server --protected-mode no, volumes: [/data]}}")

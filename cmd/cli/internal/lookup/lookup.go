@@ -19,7 +19,7 @@ func Pages(parts plans.Parts, models []checkers.Model, commands reference.Page) 
 	datastores, systemCalls := program.Reference(parts.Workloads)
 	pages := []reference.Page{
 		commands, keysPage(), faultsPage(parts.Faults), workloadsPage(parts), modelsPage(models), guaranteesPage(parts),
-		anomaliesPage(findings), rules, glossaryPage(), storesPage(parts.Targets),
+		anomaliesPage(findings), rules, stepsPage(), glossaryPage(), storesPage(parts.Targets),
 	}
 	return slices.Concat(pages, datastores, systemCalls)
 }

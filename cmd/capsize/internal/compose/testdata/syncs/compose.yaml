@@ -1,5 +1,5 @@
 # Beside Redis, a loop appends to a file, runs $SYNC, and then counts that in a file which gets an fsync. The service
-# refuses to start with fewer lines than it has counted.
+# says if it starts with fewer lines than it has counted.
 services:
   store:
     build: .
@@ -7,7 +7,7 @@ services:
     command:
       - |
         cd /data && touch lines counted
-        [ $$(wc -l <lines) -ge $$(wc -l <counted) ] || { echo "lines are missing"; exit 1; }
+        [ $$(wc -l <lines) -ge $$(wc -l <counted) ] || echo "lines are missing"
         while sleep 0.5; do echo >>lines; ${SYNC:-sync}; echo >>counted; sync counted; done &
         exec redis-server --protected-mode no --appendonly yes --appendfsync always
     volumes: ["data:/data"]
