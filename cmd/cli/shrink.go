@@ -61,6 +61,10 @@ capsize export. The file run/witness.jsonl contains the counterexample: the few
 operations that prove the violation. To resume after an interrupt or a crash,
 run the same command again.
 
+Last, shrink retells the faults and the counterexample as a scenario. If that
+fails in the same way, its run is saved in the subdirectory scenario/. A run
+that already has a scenario is shrunk by removing steps.
+
 Exit codes:
 
   0    a plan that reproduces the violation was found
@@ -129,7 +133,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 
 	began := time.Now()
 	deadline := began.Add(budget)
-	result, err := shrink.Run(ctx, shrink.Config{
+	config := shrink.Config{
 		Plan:            v.Plan,
 		Results:         v.Results,
 		MinClients:      workload.MinClients,
@@ -153,7 +157,8 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 			fmt.Fprintf(a.Stderr, "resuming after %s recorded in %s\n", prose.Counted(runs, "run"), dir)
 		},
 		OnTested: a.printCandidate,
-	})
+	}
+	result, err := shrink.Run(ctx, config)
 	if err != nil {
 		return err
 	}
@@ -161,7 +166,10 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if wanted != "" {
 		resume = resume.With("violation", wanted)
 	}
-	return shrinkOutcome{app: a, original: v, before: sizeAsRun(v), Result: result, took: time.Since(began), resume: resume}.present(ctx)
+	return shrinkOutcome{
+		app: a, original: v, config: config, before: sizeAsRun(v), Result: result, took: time.Since(began),
+		resume: resume,
+	}.present(ctx)
 }
 
 // sizeAsRun describes a run with the faults that were injected, and if they were paced, until the last one ended. Its plan allows for more.
@@ -190,7 +198,9 @@ type shrinkOutcome struct {
 	shrink.Result
 	app      *app
 	original repro.KnownViolation
-	before   string // the size of the original run
+	config   shrink.Config
+	scenario *shrink.Scenario // nil if none has shown the violation
+	before   string           // the size of the original run
 	took     time.Duration
 	resume   cmdline.Command // continues the search, but lacks the budget
 }
@@ -234,7 +244,7 @@ func (o shrinkOutcome) printBudget(w io.Writer) {
 func (o shrinkOutcome) anomaly() string { return layout.Printable(o.original.Anomaly()) }
 
 // save adds the plan, the counterexample and new reports to the run directory of the smallest plan.
-func (o shrinkOutcome) save(ctx context.Context) error {
+func (o *shrinkOutcome) save(ctx context.Context) error {
 	folder := store.Folder{Dir: o.RunDir}
 	again := cmdline.New("run", store.ReproFile).Allowing(o.Plan.NeedsTrust())
 	comment := fmt.Sprintf("The smallest plan found that reproduces this violation: %s in %s.\n", o.anomaly(), o.Plan.Target) +
@@ -261,7 +271,32 @@ func (o shrinkOutcome) save(ctx context.Context) error {
 
 	// The commands in the reports name the run directory, which has moved.
 	o.app.Warn(runreport.Write(res))
+	if err != nil {
+		return err
+	}
+	o.scenario, err = shrink.Retell(ctx, o.config, o.Plan, recorded, res.Findings[i])
+	if o.scenario == nil || err != nil {
+		return err
+	}
+	res, err = o.app.records.ResultsOf(context.WithoutCancel(ctx), store.Folder{Dir: o.scenario.RunDir})
+	if err == nil {
+		o.app.Warn(runreport.Write(res))
+	}
 	return err
+}
+
+// printSteps lists the steps of a scenario, as far as they fit on a screen.
+func printSteps(w io.Writer, steps plans.Steps) {
+	const maxListed = 12
+	label := "steps"
+	for i, step := range steps {
+		if i == maxListed && len(steps) > i+1 {
+			fmt.Fprintf(w, "          … %s\n", prose.Counted(len(steps)-i, "more step"))
+			return
+		}
+		fmt.Fprintf(w, "  %-7s %s\n", label, layout.Printable(step))
+		label = ""
+	}
 }
 
 func (o shrinkOutcome) printSummary(w io.Writer) {
@@ -283,6 +318,7 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	fmt.Fprintf(w, "✓ %s:\n", o.Plan.Size())
 	fmt.Fprintf(w, "  the violation recurred %s: %s\n", frequency, o.anomaly())
 	o.printFaults(w)
+	printSteps(w, o.Plan.Scenario)
 	o.printSites(w)
 	fmt.Fprintf(w, "  before  %s\n", o.before)
 	fmt.Fprintf(w, "  took    %s in %s; %s\n", prose.Counted(o.Runs, "run"), prose.HowLong(o.took), status)
@@ -292,6 +328,11 @@ func (o shrinkOutcome) printSummary(w io.Writer) {
 	fmt.Fprintf(w, "  plan    %s\n", filepath.Join(o.RunDir, store.ReproFile))
 	fmt.Fprintf(w, "  do      %s\n", cmdline.New("explain", o.RunDir).Typed())
 	fmt.Fprintf(w, "          %s\n", o.app.records.Replay("export", o.RunDir, o.Plan).With("to", "gotest").Typed())
+	if s := o.scenario; s != nil {
+		fmt.Fprintf(w, "✓ as a scenario, it recurred in %s:\n", s.Rate)
+		printSteps(w, s.Plan.Scenario)
+		fmt.Fprintf(w, "  plan    %s\n", filepath.Join(s.RunDir, store.ReproFile))
+	}
 }
 
 // printFaults lists the faults of a plan that has few.

@@ -33,6 +33,9 @@ func horizonAfter(rec harness.Recorded, at time.Duration) why.Horizon {
 
 // wholeRun returns the horizon that shortens nothing.
 func wholeRun(rec harness.Recorded) why.Horizon {
+	if rec.Info.IsScenario() { // without a fault, a step may wait as long as it can
+		return why.Horizon{LoadEnd: rec.Info.LoadEnd + rec.Info.TimeLimit, FinalReads: true}
+	}
 	return why.Horizon{LoadEnd: max(rec.Info.TimeLimit, rec.Info.LoadEnd.Truncate(time.Second), rec.Info.ExtendedUntil), FinalReads: true}
 }
 
