@@ -85,7 +85,7 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			got := affectedBy(t, c.change, c.base)
+			got := printedBy(t, c.change, ".ci/affected "+c.base)
 			if want := slices.Sorted(strings.FieldsSeq(c.want)); !slices.Equal(got, want) {
 				t.Errorf("selected %q, want %q", got, want)
 			}
@@ -93,8 +93,8 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 	}
 }
 
-// affectedBy runs a script in a new miniature, and returns the directories and groups that .ci/affected then prints, in order.
-func affectedBy(t *testing.T, change, base string) []string {
+// printedBy runs a script in a new miniature, and returns the words that a command of CI then prints, in order.
+func printedBy(t *testing.T, change, command string) []string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, ".ci"), os.DirFS(filepath.Join(ModuleRoot(), ".ci"))); err != nil {
@@ -102,7 +102,7 @@ func affectedBy(t *testing.T, change, base string) []string {
 	}
 
 	var messages strings.Builder
-	cmd := exec.CommandContext(t.Context(), "bash", "-ec", "{"+createMiniature+change+"\n} >&2; bash .ci/affected "+base)
+	cmd := exec.CommandContext(t.Context(), "bash", "-ec", "{"+createMiniature+change+"\n} >&2; bash "+command)
 	cmd.Dir = dir
 	cmd.Stderr = &messages
 	cmd.Env = append(os.Environ(), nightlyVariable+"=", "GIT_CONFIG_GLOBAL="+os.DevNull,
@@ -116,20 +116,46 @@ func affectedBy(t *testing.T, change, base string) []string {
 
 // A directory that has been renamed would otherwise select nothing, and CI would pass without its tests.
 func TestCISelectsOnlyDirectoriesThatExist(t *testing.T) {
-	script, err := os.ReadFile(filepath.Join(ModuleRoot(), ".ci", "affected"))
+	script, err := os.ReadFile(filepath.Join(ModuleRoot(), ".ci", "selects"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, table, _ := strings.Cut(string(script), "\nbasic=")
 	table, _, _ = strings.Cut(strings.ReplaceAll(table, "$suites", "cmd/capsize/internal"), "\n)\n")
 
-	paths := regexp.MustCompile(`\b(cmd|harness|internal|targets)(/[a-z]+)+`).FindAllString(table, -1)
+	paths := regexp.MustCompile(`\b(cmd|harness|internal|targets)(/[a-z]+)+\*?`).FindAllString(table, -1)
 	if len(paths) == 0 {
 		t.Fatal("found no directory, so this test looks in the wrong place")
 	}
 	for _, path := range paths {
-		if _, err := os.Stat(filepath.Join(ModuleRoot(), path)); err != nil {
-			t.Error(err)
+		if found, err := filepath.Glob(filepath.Join(ModuleRoot(), path)); len(found) == 0 {
+			t.Errorf("%s does not exist (%v)", path, err)
 		}
+	}
+}
+
+func TestCIRunsThePackagesThatAChangeReaches(t *testing.T) {
+	System(t)
+	const setup = `
+mkdir -p internal/testing/tidy && echo 'package p' | tee p.go >internal/testing/tidy/p.go
+for dir in targets/postgres checkers nemesis; do echo 'package p' >$dir/p_test.go; done
+echo '// func TestChosen(' >>nemesis/p_test.go
+git add . && git commit -m tests
+`
+	const always = ". cmd/capsize internal/testing/tidy "
+	for _, c := range []struct{ name, change, selected, want string }{
+		{"nothing", "edit CHANGELOG.md", "", always},
+		{"an import", "edit internal/datastore/sqlclient/p.go", "", always + "targets/postgres"},
+		{"a test's file", "edit checkers/testdata/a", "", always + "checkers"},
+		{"the selection", "", "workloads TestChosen", always + "workloads nemesis"},
+		{"the manual", "edit docs/tutorial.md", "", ". internal/testing/tidy " + allPackages},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			got := printedBy(t, setup+c.change, ".ci/reached HEAD "+c.selected+" | sed 's|^[^/]*/[^/]*|.|; s|^\\./||'")
+			if want := slices.Sorted(strings.FieldsSeq(c.want)); !slices.Equal(got, want) {
+				t.Errorf("reached %q, want %q", got, want)
+			}
+		})
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// selectionVariable has the directories whose system tests run, relative to the module, and the names of groups. They are separated by
-// spaces. If it is empty, all tests run.
+// selectionVariable has the directories whose system tests run, relative to the module, and the names of groups and of
+// single tests. They are separated by spaces. If it is empty, all tests run.
 const selectionVariable = "CAPSIZE_TEST_PACKAGES"
 
 // ownDir is the directory of the package under test. It is read before a test can change the working directory.
@@ -77,9 +77,12 @@ func Datastore(t testing.TB, name string) testing.TB {
 	return Prerequisite(t)
 }
 
-// isAdmitted reports whether a test or one of its parents has been admitted.
+// isAdmitted reports whether a test or one of its parents has been admitted, or is selected by its name.
 func isAdmitted(t testing.TB) bool {
 	names := strings.Split(t.Name(), "/")
+	if isSystemRequested() && slices.Contains(strings.Fields(os.Getenv(selectionVariable)), names[0]) {
+		return true
+	}
 	for i := range names {
 		if _, found := admitted.Load(strings.Join(names[:i+1], "/")); found {
 			return true

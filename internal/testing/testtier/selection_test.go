@@ -17,6 +17,7 @@ func TestOnlySelectedSystemTestsRun(t *testing.T) {
 	}{
 		{"no selection", "1", "", "", [...]string{"ran", "ran", "ran", "failed"}},
 		{"this package", "1", "", "internal/testing/testtier targets/etcd", [...]string{"ran", "skipped", "skipped", "failed"}},
+		{"the test", "1", "", "checkers " + t.Name(), [...]string{"ran", "skipped", "skipped", "failed"}},
 		{"the datastore", "1", "", "internal targets/redis", [...]string{"skipped", "ran", "ran", "failed"}},
 		{"nightly", "", "1", "checkers", [...]string{"ran", "ran", "ran", "failed"}},
 		{"default tier", "", "", "internal/testing/testtier targets/redis", [...]string{"skipped", "skipped", "skipped", "skipped"}},
@@ -25,7 +26,7 @@ func TestOnlySelectedSystemTestsRun(t *testing.T) {
 			t.Setenv(systemVariable, c.system)
 			t.Setenv(nightlyVariable, c.nightly)
 			t.Setenv(selectionVariable, c.selection)
-			if got, want := IsSystem(), c.want[0] == "ran"; got != want {
+			if got, want := IsSystem(), c.want[0] == "ran" && c.name != "the test"; got != want {
 				t.Errorf("IsSystem returns %t, want %t", got, want)
 			}
 			for i, test := range tests {

@@ -12,7 +12,7 @@ const childVariable = "CAPSIZE_VIRTUAL"
 func runsSlowTests() bool { return isSystemRequested() || os.Getenv(childVariable) != "" }
 
 // Slow skips a test that needs only Go, but for which the default tier has no time. Unlike a [System] test, it runs in the system tier
-// whichever directories are selected, and therefore for every change.
+// whichever directories are selected, and therefore for every change that reaches its package.
 func Slow(t testing.TB) {
 	t.Helper()
 	if !runsSlowTests() {
