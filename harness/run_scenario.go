@@ -100,6 +100,7 @@ type outcome struct {
 	nodes      []string
 	text       string
 	process    int
+	called     time.Duration // when the last operation of the step began
 	unexpected bool
 }
 
@@ -170,7 +171,7 @@ func (p *performance) conclude(ctx context.Context, i int, began time.Duration, 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	step := &p.steps[i]
-	step.At, step.End = began, time.Since(p.info.Origin)
+	step.At, step.End = max(began, result.called), time.Since(p.info.Origin)
 	step.Nodes, step.Process = result.nodes, result.process
 	step.State, step.Outcome = record.StepDone, quoted([]string{prose.OneLine(p.secrets.Redact(result.text))})
 	switch {

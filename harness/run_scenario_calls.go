@@ -152,13 +152,14 @@ func (p *performance) operation(ctx context.Context, i int, s scenario.Step) (ac
 		if a := p.info.Application; a != nil && a.HasRequest(call.F) {
 			call = p.clients.withNewValue(call)
 		}
+		called := time.Since(p.info.Origin)
 		select {
 		case w.steps <- call:
 		case <-ctx.Done():
 			return outcome{}, false, ctx.Err()
 		}
 		op := <-w.completions // the watchdog abandons a call that hangs
-		result := outcome{nodes: []string{node}, text: p.outcomeOf(call, op), process: op.Process}
+		result := outcome{nodes: []string{node}, text: p.outcomeOf(call, op), process: op.Process, called: called}
 		return result, op.Type == history.OK, nil
 	}
 	return func(ctx context.Context) (outcome, error) {

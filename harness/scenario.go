@@ -92,8 +92,10 @@ func (r *rehearsal) check(i int, s scenario.Step) (err error) {
 	case scenario.Heal:
 		before := len(r.active)
 		r.active = slices.DeleteFunc(r.active, func(fault string) bool { return heals(s, fault) })
-		if len(r.active) == before {
-			err = errors.New(`no such fault awaits a heal; a fault with "for" heals by itself`)
+		if len(r.active) == before && before > 0 {
+			err = fmt.Errorf("no such fault awaits a heal%s", prose.ExpectedOneOf(r.active))
+		} else if before == 0 {
+			err = errors.New(`no fault awaits a heal; a fault with "for" heals by itself`)
 		}
 	case scenario.Operate:
 		err = r.checkOperation(i, s)

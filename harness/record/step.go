@@ -9,7 +9,8 @@ import (
 type Step struct {
 	Text  string    `json:"text"`
 	State StepState `json:"state"`
-	// At and End are relative to [RunInfo].Origin. A fault without a duration ends here when it is in effect.
+	// At and End are relative to [RunInfo].Origin. A fault without a duration ends here when it is in effect. A
+	// repeated operation begins with its last attempt.
 	At  time.Duration `json:"at_ns,omitempty"`
 	End time.Duration `json:"end_ns,omitempty"`
 	// Nodes are those that the step chose or acted on.

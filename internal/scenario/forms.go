@@ -25,7 +25,8 @@ var Forms = []Form{{
 	Syntax: "FAULT [for DURATION]", Example: "kill:old for 3s",
 	Doc: "Injects any [fault](faults.md). With `for`, the step lasts that long and then heals the fault. Otherwise " +
 		"the fault stays until a step heals it, or the scenario ends. An `admin` fault without `for` ends when the " +
-		"server responds. The fault must hit every node that it names, and must take effect.",
+		"server responds. The fault must hit every node that it names, and must take effect. " +
+		"It can hit only running nodes, so partition a node before you kill it.",
 }, {
 	Syntax: "heal [FAULT]", Example: "heal kill:old",
 	Doc: "Heals every active fault, or only those with a name or of a kind, such as `partition`. The heal of a kill " +
@@ -38,13 +39,15 @@ var Forms = []Form{{
 		"capsize chooses one that has the operations. The workloads of logs allow only `load on`.\n\n" +
 		"The outcome is the value that was read, `nothing`, `ok`, `mismatch`, `failed`, or `unknown` if there was " +
 		"no definite response. None of these is an error of the step. A pattern is that text, a `/regexp/` that " +
-		"matches a part of it, or either after `not`. An outcome that does not match is a violation.",
+		"matches a part of it, or either after `not`. An outcome that does not match is a violation. " +
+		"`not 1` also matches a failure, except after `until`, which waits for a response.",
 }, {
 	Syntax: "in NODES: COMMAND [-> PATTERN]", Example: "in old: redis-cli role -> /slave/",
 	Doc: "Runs a shell command on each of the nodes, or sends it a [request template](../calls.md). `{NAME}` stands " +
 		"for the nodes of a name. The command must succeed. Its output is the outcome, to which a pattern applies. " +
 		"A template may pick a part first, as in `GET /status -> .role -> leader`. A JSON response has sorted keys " +
 		"and no spaces.\n\n" +
+		"A shell command runs in `sh -e`, so it ends at its first error. " +
 		"A plan with commands needs trust. A built-in datastore takes only shell commands, and only outside " +
 		"simulation. `raft` and `lww` take none.",
 }, {

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -39,6 +41,17 @@ func cutPattern(step string) (rest string, p Pattern, err error) {
 		}
 	}
 	return strings.TrimSpace(rest), p, err
+}
+
+// checkForOperation returns an error if no operation can have the outcome, because a mistyped word would accuse the
+// server.
+func (p Pattern) checkForOperation() error {
+	words := []string{OK, Nothing, Mismatch, Failed, Unknown}
+	if !p.IsSet() || p.regexp != nil || slices.Contains(words, p.literal) || json.Valid([]byte(p.literal)) {
+		return nil
+	}
+	return fmt.Errorf("invalid outcome %q: expected a value such as 1 or [1,2], a /regexp/, or one of %s", p.literal,
+		strings.Join(words, ", "))
 }
 
 // IsSet reports whether the step expects anything.

@@ -55,6 +55,7 @@ func TestAMistakeNamesItsStepAndAWayOut(t *testing.T) {
 		"wait 3":                            "such as 3s",
 		"load":                              "load on|off",
 		"let leader = n1":                   "another name",
+		"write x 1 on n1 -> okay":           "one of ok",
 		"let a b":                           "let old = leader",
 		"kill:n1 in the background":         `with "for"`,
 		"until 1s before leader changes":    "only a schedule",

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -188,6 +189,7 @@ func parseCall(text string) (s Step, isCall bool, err error) {
 		s.Kind, s.Nodes, s.Name = Command, parts[1], parts[2]
 	} else if parts := operationForm.FindStringSubmatch(text); parts != nil {
 		s.Kind, s.Name, s.Arguments, s.Nodes = Operate, parts[1], parts[2], parts[3]
+		err = cmp.Or(err, s.Expected.checkForOperation())
 	}
 	return s, s.Kind != 0, err
 }

@@ -122,10 +122,10 @@ func (s Service) failsEverywhere(writes bool, f string) bool {
 
 // NormalService is how a cluster served its clients during the load, and so how it must serve them after the faults.
 type NormalService struct {
-	writers []string // of which one must serve writes, even if the load has not tried that
-	load    Service
-	healthy Service // before the first fault
-	Ready   bool    // the target says that all nodes have recovered
+	expected []record.Attempts // of which one must be served, even if the load has not tried any
+	load     Service
+	healthy  Service // before the first fault
+	Ready    bool    // the target says that all nodes have recovered
 
 	lastHeal time.Duration
 	// comparesFunctions is false for an application, whose calls may rightly begin to fail, and for the histories of other tools, in
@@ -143,19 +143,21 @@ func NormalServiceOf(h history.History, info record.RunInfo) NormalService {
 		}
 	}
 	lastHeal, _ := LastHeal(h)
-	var writers []string
+	var expected []record.Attempts
 	mayWrite := func(f string) bool {
 		p := history.Pair{F: f, Declared: info.Accesses[f]}
 		return p.Access() != history.Reads
 	}
-	if info.IsScenario() && slices.ContainsFunc(info.Kinds, mayWrite) { // its few operations do not show what is normal
-		writers = info.ServingNodes()
+	if info.IsScenario() { // its few operations do not show what is normal
+		for _, node := range info.ServingNodes() {
+			expected = append(expected, record.Attempts{Node: node, Writes: slices.ContainsFunc(info.Kinds, mayWrite)})
+		}
 	}
 	return NormalService{
-		writers: writers,
-		load:    ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() }),
-		healthy: ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() && p.End >= 0 && p.Return <= firstFault }),
-		Ready:   info.Recovered,
+		expected: expected,
+		load:     ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() }),
+		healthy:  ServiceOf(h, info.OpTimeout, func(p *history.Pair) bool { return p.InLoad() && p.End >= 0 && p.Return <= firstFault }),
+		Ready:    info.Recovered,
 
 		lastHeal:          lastHeal,
 		comparesFunctions: info.Schema != "" && info.Application == nil,
@@ -190,11 +192,10 @@ func (n NormalService) Shortfalls(now Service) []Shortfall {
 			}
 		}
 	}
-	for _, node := range n.writers {
-		after := now.of(streamOf(record.Attempts{Node: node, Writes: true}))
-		isListed := func(s Shortfall) bool { return s.Node == node && s.Writes }
-		if !now.ServedAnywhere(true) && !slices.ContainsFunc(ofCluster, isListed) {
-			ofCluster = append(ofCluster, Shortfall{Attempts: after, Everywhere: true})
+	for _, e := range n.expected {
+		isListed := func(s Shortfall) bool { return s.Node == e.Node && s.Writes == e.Writes }
+		if !now.ServedAnywhere(e.Writes) && !slices.ContainsFunc(ofCluster, isListed) {
+			ofCluster = append(ofCluster, Shortfall{Attempts: now.of(streamOf(e)), Everywhere: true})
 		}
 	}
 	return slices.Concat(ofCluster, ofNodes, n.shortfallsOfFunctions(now))

@@ -24,9 +24,10 @@ func stepRows(r harness.Results) (rows []stepRow) {
 	for i, s := range r.Steps {
 		row := stepRow{
 			Glyph: "✓", Time: fmt.Sprintf("%.2f s", s.End.Seconds()),
-			Text:    layout.Clean(s.Text, layout.MaxLineLength),
-			Outcome: layout.Clean(stepOutcome(s), layout.MaxLineLength),
+			Text: layout.Clean(s.Text, layout.MaxLineLength),
 		}
+		isFault := slices.ContainsFunc(r.Faults, func(f record.FaultResult) bool { return f.Step == i+1 })
+		row.Outcome = layout.Clean(stepOutcome(s, isFault), layout.MaxLineLength)
 		hadNoEffect := func(f record.FaultResult) bool { return f.Step == i+1 && f.EndMS != nil && !f.TookEffect }
 		switch {
 		case s.State == record.StepNotReached:
@@ -43,13 +44,10 @@ func stepRows(r harness.Results) (rows []stepRow) {
 	return rows
 }
 
-// stepOutcome returns the outcome of a step with its real nodes, unless those are in the outcome or the step already.
-func stepOutcome(s record.Step) string {
+// stepOutcome returns the outcome of a step with its real nodes. That of a fault names them already.
+func stepOutcome(s record.Step, isFault bool) string {
 	nodes := strings.Join(s.Nodes, " ")
-	isSaid := func(text string) bool {
-		return !slices.ContainsFunc(s.Nodes, func(node string) bool { return !strings.Contains(text, node) })
-	}
-	if s.Outcome == "" || isSaid(s.Outcome) {
+	if s.Outcome == "" || nodes == "" || isFault {
 		return cmp.Or(s.Outcome, nodes)
 	}
 	return nodes + ": " + s.Outcome

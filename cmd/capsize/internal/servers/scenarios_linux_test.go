@@ -112,6 +112,13 @@ func TestAScenarioRunsShellCommands(t *testing.T) {
 	}
 }
 
+func TestAnApplicationIsTestedAfterAScenarioWithoutRequests(t *testing.T) {
+	t.Parallel()
+	p := newRoster(t)
+	p.write("capsize.yaml", "run: go run . {name}\ncalls: {status: GET /members/n2}\nscenario: [pause:n2 for 1s]\n")
+	p.typed("capsize run --allow-command --runtime simulation", exitcode.Valid, "every step happened")
+}
+
 func TestASearchChangesTheMembersIfThePlanSaysHow(t *testing.T) {
 	t.Parallel()
 	p := newRoster(t)
