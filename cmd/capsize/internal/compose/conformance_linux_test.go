@@ -66,6 +66,7 @@ type difference struct {
 
 var intended = []difference{
 	{topic: "isolation", fact: `kernel default route|kernel Cap\w+ (13|27) = set`}, // NET_RAW and MKNOD
+	{topic: "privileges", fact: `kernel NoNewPrivs = 0$`, instead: "1"},            // the filter for sync(2) requires it
 	{topic: "default limits", fact: `kernel (memory|cpu|pids)\.\S+ = (max|-1|\d{19})`},
 	{topic: "retransmissions", fact: `kernel tcp_retries2`},
 	{topic: "default host name", fact: `(hostname|env HOSTNAME) = [0-9a-f]{12}$`},
