@@ -14,7 +14,7 @@ import (
 )
 
 // testedElsewhere has the guides whose tests know the result of each step.
-var testedElsewhere = []string{"applications.md", "compose.md", "own-tests.md", "tutorial.md"}
+var testedElsewhere = []string{"applications.md", "compose.md", "own-tests.md", "scenarios.md", "tutorial.md"}
 
 var (
 	// sessionBlock matches commands with their output, or a file that the reader is to save.
