@@ -88,7 +88,10 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	}
 	if p.ListsFaults() && p.File != "" && !slices.Contains(p.Compose, p.File) { // a Compose file has no keys of a plan
 		file, err := Read(p.File)
-		if err != nil {
+		if err != nil && p.Scenario != nil { // the command that repeats a run has to name a plan for one run
+			return p, p, advice.Refuse("a plan with a scenario cannot list several targets, workloads or settings").
+				Try("write a plan for each, and name them all")
+		} else if err != nil {
 			return p, p, err
 		}
 		usual = file.Under(usual)

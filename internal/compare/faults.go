@@ -35,7 +35,7 @@ func (m *comparison) scheduleFaults(s *setup) error {
 	switch {
 	case p.Scenario != nil:
 		return advice.Refuse("a comparison needs a random load, so its plans cannot have a scenario").
-			Tryf("run it on each target, or list them in a plan for %s", cmdline.New("nightly"))
+			Tryf("write a plan for each target, and give them to %s", cmdline.New("nightly"))
 	case min(p.TimeLimit, p.Interval, p.FaultDuration) < 0:
 		return nil // checkSetups refuses the plan
 	case p.Schedule != nil:

@@ -162,6 +162,9 @@ func newTest(r *runner.Runner, plan plans.Repeated) (Test, error) {
 	c.Seldom = plan.Seldom
 	c.Swarm = series.HasSwarms()
 	c.Faults = cmp.Or(p.Nemesis, "schedule "+p.File)
+	if p.Scenario != nil {
+		c.Faults = "scenario " + p.File
+	}
 	if c.Swarm {
 		c.Faults = nemesis.SwarmName
 	}
