@@ -8,6 +8,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
+	"github.com/capsize-dev/capsize/internal/contract/runtimesetup"
 	"github.com/capsize-dev/capsize/nemesis"
 	"github.com/capsize-dev/capsize/workloads"
 )
@@ -48,6 +49,11 @@ func (d datastore) Installed() error {
 }
 
 func TestInstalledServersArePreferred(t *testing.T) {
+	// The cases describe a machine with a container engine. Without one, native nodes are the default.
+	lacksEngine := runtimesetup.LacksEngine
+	runtimesetup.LacksEngine = func() bool { return false }
+	t.Cleanup(func() { runtimesetup.LacksEngine = lacksEngine })
+
 	parts := plans.Parts{Targets: []harness.Target{datastore{name: "here"}, datastore{name: "missing"}}, Workloads: workloads.All(), Faults: nemesis.All()}
 	for _, c := range []struct {
 		all  []*plans.Plan
