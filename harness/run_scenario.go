@@ -308,7 +308,7 @@ func (r *run) nodeNamed(name string) Node { return r.nodes[slices.Index(r.info.N
 // leaveOutLate removes the late nodes that a target has started all the same.
 func (r *run) leaveOutLate(ctx context.Context) error {
 	for _, name := range r.playbook.late {
-		if !isRunning(ctx, r.nodeNamed(name)) {
+		if stateOf(ctx, r.nodeNamed(name)) != Running {
 			continue
 		}
 		members, canLeave := r.cluster.(Members)

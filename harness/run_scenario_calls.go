@@ -268,27 +268,12 @@ func (r *run) withKeysOfSteps(final Generator) Generator {
 		}
 	}
 
-	reads := &leadingCalls{left: make([][]Call, min(len(r.serving), r.finalWorkers())), then: final}
-	for worker := range reads.left {
+	reads := &again{left: map[int][]Call{}}
+	for worker := range min(len(r.serving), r.finalWorkers()) {
 		for _, key := range slices.Sorted(maps.Keys(keys)) {
 			call := read.WithKeys(func(string) string { return key })
 			reads.left[worker] = append(reads.left[worker], Call{F: call.F, Key: call.Key, Value: call.Value})
 		}
 	}
-	return reads
-}
-
-// leadingCalls gives some workers calls of their own, before those of another generator.
-type leadingCalls struct {
-	left [][]Call // by worker
-	then Generator
-}
-
-func (c *leadingCalls) Next(ask Ask) (Call, bool) {
-	if ask.Worker >= len(c.left) || len(c.left[ask.Worker]) == 0 {
-		return c.then.Next(ask)
-	}
-	call := c.left[ask.Worker][0]
-	c.left[ask.Worker] = c.left[ask.Worker][1:]
-	return call, true
+	return sequence{reads, final}
 }

@@ -30,19 +30,8 @@ func (s presentState) Leaders(among []string) ([]string, error) {
 }
 
 func (s presentState) Running(among []string) []string {
-	return slices.DeleteFunc(slices.Clone(among), func(name string) bool { return !isRunning(s.ctx, s.nodeNamed(name)) })
-}
-
-// isRunning is also true for a node that cannot tell.
-func isRunning(ctx context.Context, n Node) bool {
-	inspector, canTell := n.(ProcessInspector)
-	if !canTell {
-		return true
-	}
-	ctx, cancel := context.WithTimeout(ctx, evidenceLimit)
-	defer cancel()
-	now, err := contain.Call(ctx, callGrace, inspector.ProcessState)
-	return err != nil || now.State == Running
+	isDown := func(name string) bool { return stateOf(s.ctx, s.nodeNamed(name)) != Running }
+	return slices.DeleteFunc(slices.Clone(among), isDown)
 }
 
 // awaitAnyLeader returns the running leaders among some nodes, as soon as one of them is wanted.

@@ -35,11 +35,11 @@ func addUpgradeLane(test *harness.Test) {
 	if len(about.Upgrades) == 0 {
 		return
 	}
-	lanes, err := harness.Plan(*test)
-	isUpgrade := func(s harness.Strike) bool { return nemesis.IsUpgrade(s.Fault) }
 	if test.Scenario.Steps != nil { // its steps say when
 		return
 	}
+	lanes, err := harness.Plan(*test)
+	isUpgrade := func(s harness.Strike) bool { return nemesis.IsUpgrade(s.Fault) }
 	if err != nil || slices.ContainsFunc(slices.Concat(lanes...), isUpgrade) { // whoever runs the test gets the error
 		return
 	}
