@@ -19,11 +19,11 @@ import (
 	"github.com/capsize-dev/capsize/targets"
 )
 
-// seeds makes TestPlantedBugs and TestMistakes print their tables, with that many seeds for each bug or mistake.
-var seeds = flag.Int("seeds", 0, "run the whole table of planted bugs, or of mistakes, with this many seeds each")
+// seeds makes TestPlantedBugs print its table, with that many seeds for each bug.
+var seeds = flag.Int("seeds", 0, "run the whole table of planted bugs with this many seeds each")
 
-// only restricts the table to some of the bugs.
-var only = flag.String("bugs", "", "with -seeds, only the planted bugs or mistakes whose names match this regular expression")
+// only restricts TestPlantedBugs and TestDetection to some of the bugs.
+var only = flag.String("bugs", "", "only the bugs whose names match this regular expression")
 
 // where is the runtime of these runs.
 var where = flag.String("runtime", harness.VirtualRuntime, "where the nodes of planted bugs run: simulation or local")

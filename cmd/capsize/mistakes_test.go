@@ -1,12 +1,7 @@
 package main
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/json"
-	"errors"
-	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,19 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"text/tabwriter"
-	"time"
-
-	"github.com/capsize-dev/capsize/harness"
-	"github.com/capsize-dev/capsize/harness/plans"
-	"github.com/capsize-dev/capsize/internal/testing/testtier"
-	"github.com/capsize-dev/capsize/nemesis"
-	"github.com/capsize-dev/capsize/targets"
-	"github.com/capsize-dev/capsize/workloads"
 )
-
-// from makes TestMistakes search somewhere else.
-var from = flag.Uint64("from", 1, "the first seed of TestMistakes")
 
 // mistake is one that implementations of Raft have made.
 type mistake struct {
@@ -40,8 +23,7 @@ type edit struct{ file, place, with string }
 // library is where the compiler finds the copy of hashicorp/raft. There is no such folder: see overlay.
 const library = "mistaken/raft/"
 
-// mistakes are planted in the library, except for three that its user makes. They ask Mistake last, so that it knows
-// which runs get to a place where the mistake makes a difference.
+// mistakes are planted in the library, except for three that its user makes.
 var mistakes = []mistake{
 	{"vote-blind", "a node grants votes without comparing logs", []edit{{
 		library + "raft.go", `if (last.+ > req\.LastLog.+) \{`, `if $1 && !Mistake("vote-blind") {`,
@@ -89,23 +71,16 @@ var mistakes = []mistake{
 	}}},
 }
 
-// mistakeVariable switches a mistake on. Its value always has the same length, because another length gives another
-// history.
+// mistakeVariable switches a mistake on.
 const mistakeVariable = "RAFT_MISTAKE"
 
 // asked is added to the library.
 const asked = `package raft
 
-import (
-	"os"
-	"strings"
-)
-
-var Reached = func(place string) {}
+import "os"
 
 func Mistake(name string) bool {
-	Reached(name)
-	return strings.TrimSpace(os.Getenv("` + mistakeVariable + `")) == name
+	return os.Getenv("` + mistakeVariable + `") == name
 }
 `
 
@@ -164,9 +139,7 @@ func plant(t *testing.T) overlay {
 	}
 	o.write(t, library+"mistake.go", asked)
 	o.write(t, "go.mod", o.read(t, "go.mod")+"\nreplace "+path+" => ./"+library+"\n")
-	edits := []edit{
-		{"targets/raft/serve.go", `func openNode\(.+`, "$0\nif m.replica != nil { hraft.Reached = m.replica.Reached }"},
-	}
+	var edits []edit
 	for _, m := range mistakes {
 		edits = append(edits, m.edits...)
 	}
@@ -182,7 +155,7 @@ func plant(t *testing.T) overlay {
 }
 
 // build compiles capsize with the mistakes.
-func (o overlay) build(t *testing.T) (program string) {
+func (o overlay) build(t *testing.T, program string) {
 	t.Helper()
 	text, err := json.Marshal(o)
 	if err != nil {
@@ -192,125 +165,11 @@ func (o overlay) build(t *testing.T) (program string) {
 	if err := os.WriteFile(list, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	program = filepath.Join(o.temp, "capsize.exe")
-	said, err := exec.Command("go", "build", "-overlay", list, "-trimpath", "-buildvcs=false", "-o", program, ".").CombinedOutput()
+	said, err := exec.Command("go", "build", "-overlay", list, "-buildvcs=false", "-o", program, ".").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, said)
 	}
-	return program
 }
 
-// mistakeSeeds is the length of a search in the nightly tier.
-const mistakeSeeds = 200
-
-// runWithMistake makes the run that `capsize run raft --runtime simulation --runs N` has for a seed, with a mistake switched on. It returns
-// the results and the CPU time.
-func runWithMistake(t *testing.T, program, mistake string, seed uint64) (harness.Results, time.Duration) {
-	t.Helper()
-	parts := plans.Parts{Targets: targets.All(), Workloads: workloads.All(), Faults: nemesis.All()}
-	given := plans.Plan{
-		Target: "raft", Runtime: harness.VirtualRuntime, Seed: &seed, FailFast: true,
-		Env: []string{fmt.Sprintf("%s=%-20s", mistakeVariable, mistake)},
-	}
-	_, complete, _, err := parts.Resolve(given)
-	if err != nil {
-		t.Fatal(err)
-	}
-	// A file cannot leave the rate open, so it gets the values that the seed chooses.
-	_, chosen, _, err := parts.Resolve(parts.Seeds(given, complete)(seed))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	dir := t.TempDir()
-	defer func() { _ = os.RemoveAll(dir) }() // a search has hundreds of runs
-	plan := filepath.Join(dir, "plan.yaml")
-	if err := os.WriteFile(plan, chosen.Text(), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	cmd := exec.CommandContext(t.Context(), program, "run", plan, "--allow-command", "--json", "--out", filepath.Join(dir, "runs"))
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	stdout, err := cmd.Output()
-	if err != nil && !errors.As(err, new(*exec.ExitError)) {
-		t.Fatal(err)
-	}
-	var res harness.Results
-	if err := json.Unmarshal(stdout, &res); err != nil {
-		t.Fatalf("%s: %v\n%s", cmd, err, stderr.Bytes())
-	}
-	return res, cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-}
-
-// control runs some seeds without a mistake. It returns the seeds that reached the place of each mistake, and the CPU seconds per run.
-func control(t *testing.T, program string, runs int) (reached map[string][]uint64, cpuPerRun float64) {
-	t.Helper()
-	reached = map[string][]uint64{}
-	var total time.Duration
-	for seed := *from; seed < *from+uint64(runs); seed++ {
-		res, cpu := runWithMistake(t, program, "none", seed)
-		if res.Verdict == harness.Invalid {
-			t.Errorf("seed %d finds a violation without any mistake: %s", seed, res.Reason)
-		}
-		total += cpu
-		for _, place := range res.Reached {
-			reached[place] = append(reached[place], seed)
-		}
-	}
-	return reached, total.Seconds() / float64(runs)
-}
-
-// search runs a list of seeds with a mistake, and returns the first violation.
-func search(t *testing.T, program, mistake string, seeds []uint64) (res harness.Results, found bool) {
-	t.Helper()
-	for _, seed := range seeds {
-		if res, _ = runWithMistake(t, program, mistake, seed); res.Verdict == harness.Invalid {
-			return res, true
-		}
-	}
-	return res, false
-}
-
-// TestMistakes checks that the mistakes fit the library. In the nightly tier, or with -seeds, it also measures how soon capsize finds
-// each of them, and prints the table of docs/evidence/performance.md.
-func TestMistakes(t *testing.T) {
-	o := plant(t)
-	runs := cmp.Or(*seeds, testtier.Sweep(0, mistakeSeeds))
-	if runs == 0 || t.Failed() {
-		return
-	}
-	wanted, err := regexp.Compile(*only)
-	if err != nil {
-		t.Fatalf("-bugs: %v", err)
-	}
-	program := o.build(t)
-	reached, cpuPerRun := control(t, program, runs)
-	t.Logf("%d runs without a mistake took %.2f CPU s each, including their reports", runs, cpuPerRun)
-
-	var out bytes.Buffer
-	w := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "mistake\treached\truns\tCPU s\tfound as")
-	tried, found := 0, 0
-	for _, m := range mistakes {
-		if !wanted.MatchString(m.what) {
-			continue
-		}
-		tried++
-		// A run that does not get to the place is the same with the mistake as without it.
-		run, as := runs, "not found"
-		if res, ok := search(t, program, m.name, reached[m.name]); ok {
-			found++
-			run, as = int(res.Seed-*from)+1, res.Findings[0].Name
-			t.Logf("%s: %s (--seed %d)", m.what, res.Reason, res.Seed)
-		}
-		fmt.Fprintf(w, "%s\t%.0f%%\t%d\t%.1f\t%s\n", m.what, 100*float64(len(reached[m.name]))/float64(runs), run, float64(run)*cpuPerRun, as)
-	}
-	if err := w.Flush(); err != nil {
-		t.Fatal(err)
-	}
-	fmt.Println(out.String())
-	if float64(found) < needed*float64(tried) {
-		t.Errorf("%d of %d mistakes were found", found, tried)
-	}
-}
+// TestMistakes checks that the mistakes still fit the library. TestDetection searches for them.
+func TestMistakes(t *testing.T) { plant(t) }
