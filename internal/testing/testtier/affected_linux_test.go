@@ -36,6 +36,7 @@ for dir in ` + allPackages + `; do mkdir -p $dir && echo 'package p' >$dir/p.go;
 for dir in targets/{etcd,redis,nats,postgres}/testdata; do mkdir $dir && touch $dir/suite.yaml; done
 echo 'import _ "example.com/miniature/internal/datastore/sqlclient"' >>targets/postgres/p.go
 edit() { for file; do mkdir -p "$(dirname $file)" && echo >>$file; done; }
+echo -e 'package p\nfunc TestANight() {}' >cmd/capsize/internal/quirks/nights_test.go
 edit README.md docs/tutorial.md
 git init
 git add .
@@ -59,7 +60,7 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"a script", "edit cmd/cli/testdata/script/a.txtar", "release", alwaysSelected + "scripts"},
 		{"a plan key", "edit harness/plans/p.go", "release", alwaysSelected + "harness/plans targets/program scripts manual"},
 		{"a comparison", "edit internal/compare/p.go", "release", alwaysSelected + "internal/compare scripts"},
-		{"a night", "edit internal/nightly/p.go", "release", alwaysSelected + "internal/nightly cmd/capsize/internal/quirks scripts"},
+		{"a night", "edit internal/nightly/p.go", "release", alwaysSelected + "internal/nightly TestANight scripts"},
 		{"a suite", "edit cmd/capsize/internal/quirks/a.yaml", "release", alwaysSelected + "cmd/capsize/internal/quirks"},
 		{"a report", "edit internal/report/runreport/p.go", "release", alwaysSelected + reportPackages + allGroups},
 		{"the gallery's pages", "edit results/gallery/a/b/compare.html", "release", alwaysSelected + reportPackages + allGroups},
