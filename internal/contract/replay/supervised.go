@@ -5,7 +5,7 @@ import "context"
 // SupervisorName is the first argument of a supervisor's command line.
 const SupervisorName = "capsize-supervisor"
 
-// CacheFD is the descriptor of a file in memory that all simulations of one command inherit. Their supervisors keep results in it.
+// CacheFD is the descriptor of a file that all simulations inherit. Their supervisors keep results in it.
 const CacheFD = 6
 
 // The files that a simulation writes into the directory of a supervised node. Its parent reads and removes them.

@@ -38,6 +38,7 @@ type host struct {
 	disks     projectDisks
 	// dateOffset is the date on the nodes' clocks minus the time in the bubble.
 	dateOffset time.Duration
+	created    time.Time // in the bubble
 	// moves is nil unless nodes may move. Dials read it without the lock.
 	moves atomic.Pointer[resolver.Moves]
 
@@ -92,6 +93,7 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 		return nil, err
 	}
 	h.network = simnet.New(job.Names, job.Env.Seed, slowLinks)
+	h.created = time.Now()
 	h.dateOffset = time.Until(startDate(job.Env.Tuning[dateSetting], job.Shown()))
 
 	syscall.Umask(0o022) // nodes see the modes of the files that are created for them

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/simulation/guest/wire"
@@ -38,6 +37,8 @@ func (p *process) prepareFiles() error {
 		}
 		defer scratch.remove()
 		request.Scratch = m.filesAt(scratch)
+		h := m.host
+		request.Machine = fmt.Sprint(h.rootNodes(), h.RoleOf(m.name).Spec.Shown, h.described.SharedMemory(m.name))
 	}
 
 	if request.Image == nil && request.Initializer == nil {
@@ -46,7 +47,7 @@ func (p *process) prepareFiles() error {
 	return p.prepare(request)
 }
 
-// initializer returns the program whose files all runs of a search can share, or nil.
+// initializer returns the program whose files all runs can share, or nil.
 //
 // An image's entrypoint usually creates the data directory, and then executes the server. It qualifies up to that moment, unless it could
 // depend on the files of another node.
@@ -62,8 +63,8 @@ func (p *process) initializer() (_ *supervisor.Program, stopsAtExec bool) {
 
 // prepare lets a helper process do the work, because what the coordinator allocates must not depend on the host's files or on the cache.
 //
-// The initializer runs on a machine of its own, with a seed that depends only on the node's name. So all runs of a search get the same
-// files, and only the first has to compute them.
+// The initializer runs on a machine of its own, before the cluster has started, with a seed that depends only on the
+// node's name. So all runs get the same files, and only the first has to compute them.
 func (p *process) prepare(request supervisor.Preparation) error {
 	m := p.machine
 	helper := &machine{host: m.host, name: m.name, address: m.address, root: m.root}
@@ -72,7 +73,8 @@ func (p *process) prepare(request supervisor.Preparation) error {
 	}
 	seed := sha256.Sum256([]byte(m.name))
 	copy(helper.shared.Seed[:], seed[:])
-	helper.shared.Now = time.Now().UnixNano()
+	helper.shared.Now = m.host.created.UnixNano()
+	helper.shared.StartDate = m.host.created.Add(m.host.dateOffset).UnixNano()
 	helper.shared.WallOffset = int64(m.host.dateOffset - supervisor.InitializationLimit) // so that no clock goes back afterwards
 	helper.shared.YieldInterval = slices.Max(yieldIntervals)
 

@@ -62,11 +62,7 @@ func (m *machine) makeRoot(dir string) (root, error) {
 		return r, err
 	}
 
-	all := make([]hub.Node, len(h.Names))
-	for i, other := range h.Names {
-		all[i] = hub.Node{Name: other, Address: h.rootAddress(i)}
-	}
-	for _, file := range append(hub.NameFiles(m.name, all), hub.File{Path: serverPath}) {
+	for _, file := range append(hub.NameFiles(m.name, h.rootNodes()), hub.File{Path: serverPath}) {
 		if err := r.write(file.Path, file.Content, 0o644); err != nil {
 			return r, err
 		}
@@ -91,6 +87,15 @@ func (m *machine) makeRoot(dir string) (root, error) {
 
 	r.fd, err = unix.Open(r.dir, unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
 	return r, err
+}
+
+// rootNodes returns the nodes as the name files of a new root directory have them.
+func (h *host) rootNodes() []hub.Node {
+	all := make([]hub.Node, len(h.Names))
+	for i, name := range h.Names {
+		all[i] = hub.Node{Name: name, Address: h.rootAddress(i)}
+	}
+	return all
 }
 
 // serverPath is what os.Executable returns on a node. The file is empty.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -150,6 +151,9 @@ func lookPath(p Program) string {
 	}
 	for _, variable := range p.Environment {
 		if path, isPath := strings.CutPrefix(variable, "PATH="); isPath {
+			for _, dir := range filepath.SplitList(path) {
+				kernel.NoteLookup(filepath.Join(dir, p.Command[0]))
+			}
 			return rootfs.LookPath("", p.Command[0], path)
 		}
 	}

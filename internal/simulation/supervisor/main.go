@@ -113,13 +113,16 @@ type supervisor struct {
 	runnable     []*thread
 	futexWaiters []*thread // in the order of their arrival
 	trace        []byte    // of the calls in this step
-	code         map[fileVersion]x86.Code
+	code         map[programFile]x86.Code
 }
 
 // newSupervisor confines this process to a root directory, and begins the first step. If passTurn is nil, there is a coordinator.
 func newSupervisor(where sandbox, shared *wire.Memory, c *cache, passTurn func()) *supervisor {
 	memory.UseHugePagesForHeap(64 << 20)
-	s := &supervisor{memory: shared, cache: c, byRealID: map[int]*thread{}, newborn: map[int]bool{}, code: map[fileVersion]x86.Code{}}
+	s := &supervisor{
+		memory: shared, cache: c, byRealID: map[int]*thread{}, newborn: map[int]bool{},
+		code: map[programFile]x86.Code{},
+	}
 
 	tableFD, table := createShared("threads", unsafe.Sizeof(*s.slots))
 	must(unix.Dup3(tableFD, coredump.TableFD, unix.O_CLOEXEC), "keep the table of threads")

@@ -3,10 +3,12 @@
 package supervisor
 
 import (
+	"crypto/sha256"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -16,12 +18,10 @@ import (
 	"github.com/capsize-dev/capsize/internal/simulation/supervisor/x86"
 )
 
-// fileVersion identifies the content of a real file.
-type fileVersion struct {
-	Device, Inode uint64
-	Size          int64
-	Modified      unix.Timespec
-	Path          string
+// programFile identifies a file with code. Its device would differ for each mount of an image.
+type programFile struct {
+	fileVersion
+	Path string
 }
 
 // codeRange is a part of a file that a process has mapped for execution.
@@ -60,7 +60,7 @@ func (t *thread) patch(fd int, m coredump.Mapping) {
 	p.code = append(p.code, codeRange{start: m.Start, end: m.End, name: filepath.Base(path), base: m.Start - m.Offset - code.Bias})
 }
 
-// codeOf disassembles a file once in a search.
+// codeOf disassembles a file, unless the cache has the result.
 func (s *supervisor) codeOf(fd int) (code x86.Code, path string) {
 	var status unix.Stat_t
 	must(unix.Fstat(fd, &status), "read the status of a program")
@@ -68,22 +68,26 @@ func (s *supervisor) codeOf(fd int) (code x86.Code, path string) {
 	n, _ := unix.Readlinkat(coredump.ProcFD, "self/fd/"+strconv.Itoa(fd), name)
 	path = string(name[:max(n, 0)])
 
-	version := fileVersion{Device: status.Dev, Inode: status.Ino, Size: status.Size, Modified: status.Mtim, Path: path}
-	if kernel.IsUnpacked(status.Mtim.Sec, status.Mtim.Nsec) {
-		version.Device = 0 // each mount of the image has another
-	}
-	code, isKnown := s.code[version]
+	file := programFile{versionOf(&status), path}
+	code, isKnown := s.code[file]
 	if isKnown {
 		return code, path
 	}
+	content, err := unix.Mmap(fd, 0, int(status.Size), unix.PROT_READ, unix.MAP_PRIVATE)
+	if err != nil {
+		return code, path // it is empty
+	}
+	defer func() { _ = unix.Munmap(content) }()
 
-	s.cache.remember(keyOf(version), &code, func() {
-		if image, err := unix.Mmap(fd, 0, int(status.Size), unix.PROT_READ, unix.MAP_PRIVATE); err == nil {
-			code = x86.Scan(image)
-			_ = unix.Munmap(image)
-		}
-	})
-	s.code[version] = code
+	// A file that has just been written is probably a copy that each run makes again, and may change once more within
+	// the resolution of its time. Any other is not worth hashing.
+	const settling = 10 * time.Minute
+	key := keyOf(file)
+	if time.Since(time.Unix(status.Ctim.Unix())) < settling {
+		key = sha256.Sum256(content)
+	}
+	s.cache.remember(key, &code, func() { code = x86.Scan(content) })
+	s.code[file] = code
 	return code, path
 }
 

@@ -5,6 +5,7 @@ package supervisor
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/node/rootfs"
+	"github.com/capsize-dev/capsize/internal/simulation/guest/kernel"
 	"github.com/capsize-dev/capsize/internal/simulation/guest/wire"
 )
 
@@ -70,31 +72,43 @@ func (p Preparation) programsRoot(at NodeFiles) string {
 
 // initialize returns what the initializer does to an empty node, from the cache if possible. The memory has a seed that is the same for all
 // runs.
+//
+// The cache has two entries for it. The first lists the files of the host that the initializer has looked for. The key
+// of the second includes their versions, so that it is not found once one of them has changed, appeared or gone.
 func (p Preparation) initialize(memory *wire.Memory, description string) (result snapshot) {
 	var image string
 	if p.Image != nil {
 		image, _ = os.Readlink(p.Image.Image) // it is a descriptor, and the cache has the image's ID in its path
 	}
-	key := keyOf([]any{description, image, memory.Hostname, memory.Address, memory.StartDate, memory.DiskFree})
+	request := keyOf([]any{
+		description, image, memory.Hostname, memory.Address, memory.StartDate, memory.Now, memory.DiskFree,
+	})
 	c := &cache{fd: CacheFD}
-	if result.load(c, key) {
-		return result
+	var inputs hostFiles
+	if c.get(request, &inputs) {
+		if cached, exists := loadSnapshot(c, p.keyWith(request, inputs)); exists {
+			return cached
+		}
 	}
 
 	p.install(p.Scratch, snapshot{})
 	defer p.Scratch.Site.Unmount()
-	if runInitializer() {
-		for frame, next, ok := memory.Output.At(0); ok; frame, next, ok = memory.Output.At(next) {
+	isUseful := runInitializer()
+	inputs = p.fixedInputs()
+	for frame, next, ok := memory.Output.At(0); ok; frame, next, ok = memory.Output.At(next) {
+		if frame.Kind == wire.LookedUp {
+			inputs = append(inputs, p.onHost(string(frame.Data))...)
+		} else if isUseful {
 			frame.Data = slices.Clone(frame.Data)
 			result.Reports = append(result.Reports, frame)
 		}
+	}
+	if isUseful {
 		must(result.save(p.savedDirs(p.Scratch)), "read the initialized files")
 	}
 
-	result.store(c, key)
-	if result = (snapshot{}); !result.load(c, key) {
-		fail(errors.New("the cache has no room for the initialized files"))
-	}
+	c.put(request, inputs)
+	result.store(c, p.keyWith(request, inputs))
 	return result
 }
 
@@ -119,7 +133,7 @@ func runInitializer() (isUseful bool) {
 	return status == 0
 }
 
-// runInitializerHere implements the mode initializeAlone. It leaves the reports in the output.
+// runInitializerHere implements the mode initializeAlone. It leaves the lookups and the reports in the output.
 func runInitializerHere() {
 	memory := sharedMemory()
 	p, _ := preparationIn(memory)
@@ -130,11 +144,17 @@ func runInitializerHere() {
 	if p.Image != nil {
 		where.imageDisk = p.Scratch.Root + wire.DataDir
 	}
+	kernel.Lookups = map[string]bool{}
 	runAlone(where, memory, &cache{fd: CacheFD}, p.StopsAtExec, func(succeeded bool, reports []wire.Frame) {
+		memory.Output.Size = 0
+		for _, name := range slices.Sorted(maps.Keys(kernel.Lookups)) {
+			if !memory.Output.Put(wire.Frame{Kind: wire.LookedUp, Data: []byte(name)}) {
+				os.Exit(exitUseless) // nothing would tell when its result is out of date
+			}
+		}
 		if !succeeded {
 			os.Exit(exitUseless)
 		}
-		memory.Output.Size = 0
 		for _, frame := range reports {
 			memory.Output.Put(frame)
 		}

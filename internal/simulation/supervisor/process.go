@@ -164,6 +164,10 @@ func (t *thread) prepareProgram(name string) {
 	}
 	t.registers.Orig_rax = noCall
 	t.mapVDSO()
+	if kernel.Lookups != nil { // Linux has looked for the interpreter of a script, which is now the first argument
+		interpreter, _, _ := strings.Cut(readProc(p.realID, "cmdline"), "\x00")
+		kernel.NoteLookup(interpreter)
+	}
 	t.supervisor.noteExecuted(p)
 	t.hideHost()
 	t.patchLoadedFiles()

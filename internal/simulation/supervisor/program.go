@@ -56,6 +56,8 @@ type Preparation struct {
 	// files. It may be nil.
 	Initializer *Program
 	Scratch     NodeFiles
+	// Machine describes all that Scratch shows of the machine, such as the addresses of the other nodes.
+	Machine string
 	// StopsAtExec means that the Initializer is the server's own command. It is stopped when it has written to the disk and executes another
 	// program in its place.
 	StopsAtExec bool
@@ -82,7 +84,7 @@ func Command(mode string, arguments ...string) []string {
 // Environment is the environment of a supervisor.
 var Environment = []string{"GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=400", "HOST_PROC=/none"}
 
-// CacheFD is a file in memory that the supervisors of all runs of a search share. It may be empty.
+// CacheFD is a file that the supervisors of all runs share, also those of other commands. It may be empty.
 const CacheFD = wire.RootFD + 1
 
 // SpinLimit is how much real CPU time a thread may use between two stops.

@@ -23,9 +23,7 @@ type snapshot struct {
 	Reports []wire.Frame
 
 	// The content of all regular files is an entry of its own in the cache, because decoding it would be slow.
-	content []byte     // until it is stored
-	cache   *cache     // once it is loaded
-	stored  wire.Range // in the cache
+	content []byte
 }
 
 type savedFile struct {
@@ -49,19 +47,15 @@ func (p Preparation) savedDirs(at NodeFiles) []string {
 func contentKey(of cacheKey) cacheKey { return keyOf(of) }
 
 func (s *snapshot) store(c *cache, key cacheKey) {
-	if len(s.content) > 0 {
-		c.putBytes(contentKey(key), s.content)
-	}
+	c.putBytes(contentKey(key), s.content)
 	c.put(key, s)
 }
 
-func (s *snapshot) load(c *cache, key cacheKey) bool {
-	if !c.get(key, s) {
-		return false
+func loadSnapshot(c *cache, key cacheKey) (s snapshot, exists bool) {
+	if c.get(key, &s) {
+		s.content, exists = c.getBytes(contentKey(key))
 	}
-	s.cache = c
-	s.stored, _ = c.find(contentKey(key)) // there is none if all files are empty
-	return true
+	return s, exists
 }
 
 func (s *snapshot) save(dirs []string) error {
@@ -143,14 +137,11 @@ func (s *snapshot) create(dir *os.Root, f savedFile) error {
 		return unix.Mknod(filepath.Join(dir.Name(), f.Path), unix.S_IFCHR, 0)
 	}
 
-	if f.Content.End > s.stored.End-s.stored.Start {
-		return errors.New("the cache has no room for them")
-	}
 	file, err := dir.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	err = s.cache.copyTo(file, wire.Range{Start: s.stored.Start + f.Content.Start, End: s.stored.Start + f.Content.End})
+	_, err = file.Write(s.content[f.Content.Start:f.Content.End])
 	return errors.Join(err, f.setAttributes(dir), file.Chmod(mode), file.Close())
 }
 

@@ -296,10 +296,11 @@ func (l launcher) supervise(ctx context.Context, cmd *exec.Cmd, g *guard, run ru
 		return 0, err
 	}
 	if len(servers) > 0 {
-		cache, err := sharedCache()
+		cache, err := openCache()
 		if err != nil {
 			return 0, err
 		}
+		defer func() { _ = cache.Close() }()
 		cmd.ExtraFiles = slices.Concat(cmd.ExtraFiles, []*os.File{cache}, servers)
 		isolate(cmd)
 	}

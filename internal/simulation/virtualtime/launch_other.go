@@ -18,7 +18,7 @@ func explainStart(_ *exec.Cmd, err error) error { return err }
 
 func keepFilesFromNodes() {}
 
-func sharedCache() (*os.File, error) { return nil, errors.ErrUnsupported }
+func openCache() (*os.File, error) { return nil, errors.ErrUnsupported }
 
 func reserveProcessor() (variables []string, release func()) { return nil, func() {} }
 

@@ -4,19 +4,9 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"sync"
 
 	"golang.org/x/sys/unix"
 )
-
-// sharedCache is the file behind replay.CacheFD. It lasts as long as this process, and so for one search.
-var sharedCache = sync.OnceValues(func() (*os.File, error) {
-	fd, err := unix.MemfdCreate("capsize-cache", unix.MFD_CLOEXEC)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the cache of the simulations: %w", err)
-	}
-	return os.NewFile(uintptr(fd), "cache"), nil
-})
 
 // processorVariable names the processor of a child. Its value has a fixed length, because that would otherwise affect the history.
 const processorVariable = "CAPSIZE_VIRTUAL_PROCESSOR"

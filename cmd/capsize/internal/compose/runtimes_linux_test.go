@@ -53,6 +53,33 @@ func TestASearchInitializesAnImageOnce(t *testing.T) {
 		`^2 initialized with \w+$`)
 }
 
+// The entrypoint logs the files that it finds in a mounted directory, and only when it initializes the disk.
+func TestTheCacheOfInitializedDisksFollowsTheUsersFiles(t *testing.T) {
+	w := newWorkspace(t, "testdata/entrypoint", "redis")
+	t.Parallel()
+	w.write("compose.yaml", "services:\n  redis: {build: ., tmpfs: [/scratch], volumes: ['./init:/init:ro'], "+
+		"environment: [PASSWORD=hunter2x]}")
+	const run = "XDG_CACHE_HOME=$PWD/cache capsize run compose.yaml --runtime simulation --workload set " +
+		"--allow-command --nemesis none --time-limit 2s --rate 50 --seed 1 --out "
+	// runAfter changes the files, and notes the size of the cache after a run that must log a text.
+	runAfter := func(change, out, text string) {
+		w.expect(change, 0)
+		w.expect(run+"results/"+out, exitcode.Valid)
+		w.expect("grep -x 'found: "+text+"' results/"+out+"/latest/nodes/redis/server.log", 0)
+		w.expect("cat cache/capsize/prepared/* | wc -c >results/"+out+"/size", 0)
+	}
+
+	runAfter("mkdir -p init/a && echo one >init/a/first", "cold", "one")
+	runAfter("echo other >init/a/unread", "warm", "one")
+	w.expect("cat results/cold/size results/warm/size | uniq -c", 0, `^2 [1-9]\d+$`)
+	w.expect("cmp results/cold/latest/history.jsonl results/warm/latest/history.jsonl", 0)
+	w.expect("grep -l hunter2x cache/capsize/prepared/*", 1)
+
+	runAfter("cp -p init/a/first old && echo two >init/a/first && touch -r old init/a/first", "edited", "two")
+	runAfter("echo three >init/a/second", "added", "two three")
+	runAfter("rm init/a/first", "removed", "three")
+}
+
 func TestStateOutsideTheVolumesIsFoundWithoutContainers(t *testing.T) {
 	for _, runtime := range withoutEngine {
 		t.Run(runtime, func(t *testing.T) {

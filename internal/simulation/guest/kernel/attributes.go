@@ -64,10 +64,10 @@ func (c *call) owner() (o owner, errno syscall.Errno) {
 			o.status, errno = statAt(o.file.real, "", atEmptyPath)
 		}
 	case syscall.SYS_LGETXATTR, syscall.SYS_LLISTXATTR, syscall.SYS_LSETXATTR, syscall.SYS_LREMOVEXATTR:
-		o.path = c.text(0)
+		o.path = c.path(0)
 		o.status, errno = statAt(atCurrentDir, o.path, atNoFollow)
 	default:
-		o.path = c.text(0)
+		o.path = c.path(0)
 		o.status, errno = statAt(atCurrentDir, o.path, 0)
 	}
 	return o, errno

@@ -27,6 +27,8 @@ func openNamedPipe(place, int) (uintptr, syscall.Errno) { return 0, syscall.EACC
 
 func noteOpened(uintptr, *syscall.Stat_t) {}
 
+func lookedUp(p place) place { return p }
+
 func (f *file) disguiseEntries() {}
 
 func (f *file) refreshSize() {}

@@ -101,6 +101,7 @@ func noteOpened(real uintptr, status *syscall.Stat_t) {
 func NoteExecuted(real int) {
 	status, _ := statAt(uintptr(real), "", atEmptyPath)
 	noteOpened(uintptr(real), &status)
+	NoteLookup(pathOf(uintptr(real)))
 }
 
 // inRealProc returns the place of one of the supervisor's descriptors in the real /proc.
@@ -140,7 +141,7 @@ func createInMemory(name string, flags int) (uintptr, syscall.Errno) {
 
 // setOldTimes answers utime and utimes.
 func (c *call) setOldTimes() syscall.Errno {
-	status, errno := statAt(atCurrentDir, c.text(0), 0)
+	status, errno := statAt(atCurrentDir, c.path(0), 0)
 	modTime := modTimeOf(&status)
 	switch {
 	case errno != 0:

@@ -264,6 +264,7 @@ func ResolveProgram(path string) (program, dir string) {
 	if path == "/proc/self/exe" {
 		return current.process.Executable, ""
 	}
+	lookedUp(place{current.process.dir.real, path})
 	if !strings.HasPrefix(path, "/") {
 		return path, pathOf(current.process.dir.real)
 	}

@@ -212,7 +212,7 @@ func (c *call) onHosted() (uintptr, syscall.Errno) {
 		return 0, c.setOldTimes()
 
 	case unix.SYS_CHDIR:
-		return 0, p.changeDir(place{atCurrentDir, c.text(0)})
+		return 0, p.changeDir(place{atCurrentDir, c.path(0)})
 	case unix.SYS_FCHDIR:
 		c.args[1] = 0
 		return 0, p.changeDir(place{c.place(0).dir, "."})

@@ -49,9 +49,9 @@ func (c *call) onPath() (uintptr, syscall.Errno) {
 	case syscall.SYS_UTIMENSAT:
 		return 0, c.setTimes()
 	case syscall.SYS_TRUNCATE:
-		return 0, truncatePath(c.text(0), int64(c.args[1]))
+		return 0, truncatePath(c.path(0), int64(c.args[1]))
 	case syscall.SYS_STATFS:
-		if _, errno := statAt(atCurrentDir, c.text(0), 0); errno != 0 {
+		if _, errno := statAt(atCurrentDir, c.path(0), 0); errno != 0 {
 			return 0, errno
 		}
 		fallthrough
@@ -100,8 +100,11 @@ func (c *call) place(i int) place {
 			}
 		}
 	}
-	return place{dir, c.text(i + 1)}
+	return lookedUp(place{dir, c.text(i + 1)})
 }
+
+// path returns the argument i, which is a path from the working directory.
+func (c *call) path(i int) string { return lookedUp(place{atCurrentDir, c.text(i)}).path }
 
 // apply makes a real system call whose first arguments are the place, and whose others are not pointers.
 func (p place) apply(trap, a, b, c uintptr) syscall.Errno {

@@ -136,6 +136,7 @@ type Selection struct {
 	Longest int64 // of a stall
 
 	Event    Event
+	IsNew    bool // an AtRename or AtSync selects like AtNewSite, and not by Text
 	Text     [256]byte
 	TextSize int
 
@@ -258,6 +259,7 @@ const (
 	Called                       // from the node: Data has a line for each system call
 	Used                         // from the node: it has opened the host's file Data
 	Threaded                     // from the node: a process of the program has started a second thread
+	LookedUp                     // from an initializer: Data is one of kernel.Lookups
 )
 
 // Frame is a message within a step.

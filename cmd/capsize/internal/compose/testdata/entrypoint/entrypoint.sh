@@ -6,6 +6,7 @@ set -e
 if [ ! -e initialized ]; then
 	chown store . # without asking whether it is root
 	echo "initialized with $(od -An -N8 -tx8 /dev/urandom)" | tee initialized >/var/log/server.log
+	echo found: $(cat /init/a/first /init/a/second 2>/dev/null)
 	rm -f /usr/bin/tac
 	printf 'protected-mode no\nappendonly yes\nappendfsync %s\n' "${APPENDFSYNC:-always}" >/etc/store.conf
 	sync

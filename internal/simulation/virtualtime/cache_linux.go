@@ -1,0 +1,78 @@
+package virtualtime
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/capsize-dev/capsize/internal/simulation/depends"
+)
+
+// The limits of the directory with the lasting caches.
+const (
+	maxCacheBytes = 2 << 30
+	keepUnused    = 30 * 24 * time.Hour
+)
+
+// openCache returns the file behind replay.CacheFD, which the caller closes. For a user without a cache directory, it
+// is in memory, and lasts only for this command.
+func openCache() (*os.File, error) {
+	if base, err := os.UserCacheDir(); err == nil {
+		if file, err := openLastingCache(filepath.Join(base, "capsize", "prepared")); err == nil {
+			return file, nil
+		}
+	}
+
+	fd, err := memoryCache()
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the cache of the simulations: %w", err)
+	}
+	return os.OpenFile(fmt.Sprint("/proc/self/fd/", fd), os.O_RDWR, 0)
+}
+
+var memoryCache = sync.OnceValues(func() (int, error) { return unix.MemfdCreate("capsize-cache", unix.MFD_CLOEXEC) })
+
+// cacheName differs for whatever else decides what a simulated program does.
+var cacheName = sync.OnceValue(func() string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, BuildID(), depends.Of(nil))))
+})
+
+func openLastingCache(dir string) (*os.File, error) {
+	if BuildID() == "" {
+		return nil, fs.ErrInvalid
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	pruneCaches(dir, maxCacheBytes)
+
+	path := filepath.Join(dir, cacheName())
+	_ = os.Chtimes(path, time.Time{}, time.Now()) // it may not exist yet
+	return os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+}
+
+// pruneCaches keeps the files that were used last, up to a total size. A run that has one open is not affected.
+func pruneCaches(dir string, limit int64) {
+	var files []fs.FileInfo
+	entries, _ := os.ReadDir(dir) // what stays now is removed another time
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			files = append(files, info)
+		}
+	}
+	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
+
+	for _, file := range files {
+		limit -= file.Size()
+		if limit < 0 || time.Since(file.ModTime()) > keepUnused {
+			_ = os.Remove(filepath.Join(dir, file.Name()))
+		}
+	}
+}
