@@ -99,6 +99,7 @@ func allSettings() []setting {
 		{"commits", "time between commits of the database, or always: after every change", []string{"always", "10ms", "1s"}, commitFlags},
 		{"elections", "election timeout; heartbeats are ten times as frequent", []string{"300ms"}, electionFlags},
 		{"pre-vote", "a node starts an election without first asking whether it could win", []string{"off"}, preVoteFlags},
+		{joinsSetting, "a new member does not vote until it has caught up", []string{"learner"}, noFlags},
 	}
 }
 
@@ -123,6 +124,8 @@ func electionFlags(timeout string) map[string]string {
 	milliseconds := duration.Milliseconds()
 	return map[string]string{"election-timeout": decimal(milliseconds), "heartbeat-interval": decimal(milliseconds / 10)}
 }
+
+func noFlags(string) map[string]string { return nil }
 
 func preVoteFlags(string) map[string]string { return map[string]string{"pre-vote": "false"} }
 

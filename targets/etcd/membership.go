@@ -48,7 +48,11 @@ func add(ctx context.Context, c *nodes.Cluster, node string) error {
 			return nil
 		}
 
-		_, err = etcd.MemberAdd(ctx, []string{peerURL(node)})
+		request := etcd.MemberAdd
+		if joinsAsLearner(c, node) {
+			request = etcd.MemberAddAsLearner
+		}
+		_, err = request(ctx, []string{peerURL(node)})
 		if errors.Is(err, rpctypes.ErrPeerURLExist) {
 			return nil
 		}
@@ -66,6 +70,32 @@ func add(ctx context.Context, c *nodes.Cluster, node string) error {
 			_ = new(server).ready(ctx, others[i])
 		}
 		return nil
+	})
+}
+
+// joinsSetting is the tuning parameter with which a new member is a learner at first.
+const joinsSetting = "joins"
+
+func joinsAsLearner(c *nodes.Cluster, node string) bool {
+	return c.Node(node).Member().Tuning[joinsSetting] != ""
+}
+
+// promote makes a learner a voter. It retries, because etcd refuses until the learner has caught up.
+func promote(ctx context.Context, c *nodes.Cluster, node string) error {
+	if !joinsAsLearner(c, node) {
+		return nil
+	}
+	return onOther(ctx, c, node, func(ctx context.Context, etcd *clientv3.Client) error {
+		members, err := etcd.MemberList(ctx)
+		if err != nil {
+			return err
+		}
+		for _, m := range members.Members {
+			if nameOf(m) == node && m.IsLearner { // an attempt that timed out may have succeeded
+				_, err = etcd.MemberPromote(ctx, m.ID)
+			}
+		}
+		return err
 	})
 }
 

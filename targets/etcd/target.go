@@ -71,6 +71,7 @@ func layout(name, summary string, dial func(context.Context, *nodes.Node) (harne
 			spec.Current = new(server).current // no other application writes, so the revisions must be equal
 			spec.Remove = remove
 			spec.Add = add
+			spec.Promote = promote
 			spec.Listed = listed
 			spec.CannotWipe += "; use the leave fault to remove the member and add it again"
 			if dial != nil {

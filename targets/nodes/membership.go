@@ -69,6 +69,11 @@ func (m membership) AddMember(ctx context.Context, node string) error {
 	if err := n.Restart(ctx); err != nil {
 		return err
 	}
+	if promote := m.cluster.spec.Promote; promote != nil {
+		if err := harness.AllowOtherFaults(ctx, func() error { return promote(ctx, m.cluster, node) }); err != nil {
+			return fmt.Errorf("cannot make %s a voting member: %w", node, err)
+		}
+	}
 	m.awaitJoin(ctx, n)
 	return nil
 }
