@@ -58,6 +58,8 @@ type night struct {
 	written  time.Time
 	display  runner.Display
 
+	conditions nights.Conditions // may be nil
+
 	announced       map[string]bool
 	saidMarkers     map[markerKey]bool
 	coverageWarning sync.Once
@@ -158,6 +160,7 @@ func (n *night) begin(now time.Time) (err error) {
 	n.state.PublishedOn = n.PublishedOn
 	n.state.Host = fmt.Sprintf("%s/%s with %s", runtime.GOOS, runtime.GOARCH, prose.Counted(runtime.NumCPU(), "core"))
 	n.queue = nights.NewQueue(cases, n.history, n.state.Name, n.Runs)
+	n.queue.Conditions = n.conditions
 	_, err = n.write()
 	return errors.Join(err, n.sweep())
 }
@@ -250,6 +253,7 @@ func (n *night) end(e pool.Result) error {
 	r.Night = n.state.Name
 	r.Unreported = r.Failed() || r.Verdict == harness.Unknown
 	r.Repeat = n.queue.IsRepeat(r.Cell, r.Seed)
+	r.Steered = n.queue.IsSteered(r.Cell, r.Seed)
 	if r.Failed() {
 		r.After = n.spent().Round(time.Second)
 	}

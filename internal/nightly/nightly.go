@@ -34,6 +34,7 @@ func Run(ctx context.Context, r *runner.Runner, cases []Test, o Options) (judged
 	if err != nil {
 		return judged, err
 	}
+	n.conditions = func(cell string, seed uint64) []string { return conditionsOf(r.Parts, n.cases[cell].planOf(seed)) }
 	for _, c := range cases {
 		if c.added {
 			fmt.Fprintf(r.Display.Log(), "the plan may not trigger the known bug in %s, so this test was added: %s\n", c.Target,

@@ -255,7 +255,7 @@ func (c *comparison) dependsOnServer(id Identity, cells map[string]bool, example
 	var same, other stats.Rate
 	for i := range c.history {
 		r := &c.history[i]
-		if !cells[r.Cell] || r.NoVerdict() || r.Repeat || r.Format != example.Format {
+		if !cells[r.Cell] || r.NoVerdict() || r.isChosen() || r.Format != example.Format {
 			continue
 		}
 		rate := stats.Rate{Runs: r.count()}

@@ -48,7 +48,7 @@ func (e *episode) count(night string, runs []*Run) {
 		if isHit {
 			e.lastSeen = night
 		}
-		if _, hasHadIt := e.during[r.Cell]; !hasHadIt || r.Repeat || !e.couldShow(r) {
+		if _, hasHadIt := e.during[r.Cell]; !hasHadIt || r.isChosen() || !e.couldShow(r) {
 			continue
 		}
 		e.after[r.Cell] += r.count()

@@ -84,6 +84,8 @@ type Run struct {
 	Strikes    int `json:"strikes,omitempty"`
 	// Repeat is set if the seed was chosen because it had failed in an earlier night. Such a run is left out of every rate.
 	Repeat bool `json:"repeat,omitempty"`
+	// Steered is set if the seed was chosen because it avoids a frequent failure. No rate counts it either.
+	Steered bool `json:"steered,omitempty"`
 	// LogsRead is set if [Run.SetWarnings] has been called. A run then has WarningHashes if it passed, and otherwise Warnings.
 	LogsRead      bool   `json:"logs_read,omitempty"`
 	Warnings      Names  `json:"warnings,omitempty"`
@@ -131,6 +133,9 @@ func (n Names) List() []string {
 	}
 	return strings.Split(string(n), nameSeparator)
 }
+
+// isChosen reports whether the run's seed was not a random one, so that the run would distort a rate.
+func (r Run) isChosen() bool { return r.Repeat || r.Steered }
 
 // NoVerdict reports whether the run proved nothing, so that it counts neither as passed nor as failed.
 func (r Run) NoVerdict() bool { return r.Verdict == harness.Unknown || r.Verdict == harness.Error }

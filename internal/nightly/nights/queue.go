@@ -63,6 +63,9 @@ const (
 // was tested least recently, and of that, what found most. After that, each cell gets the same time, however long its runs take. A run that
 // erred is repeated once. Everything follows from the history, so a night that was killed goes on with a new Queue.
 type Queue struct {
+	// Conditions, unless it is nil, lets the queue prefer the seeds of a swarm that avoid its frequent failures.
+	Conditions Conditions
+
 	cells []*queued
 	runs  int
 }
@@ -84,6 +87,8 @@ type queued struct {
 	errors  int  // in a row
 	hidden  int  // runs with a verdict that did not find the known bug
 	settled bool // nothing more is to be run in this night
+
+	steering steering
 }
 
 // NewQueue returns a queue for a night of which the history may have a part. It runs at most so many new seeds of each cell, on all
@@ -94,6 +99,7 @@ func NewQueue(cells []Cell, history []Run, night string, runs int) *Queue {
 	for _, c := range cells {
 		if known[c.Name] == nil {
 			known[c.Name] = &queued{Cell: c, first: c.Seed, tries: map[uint64]int{}, erred: map[uint64]bool{}, finds: map[Identity]int{}}
+			known[c.Name].steering = steering{conditions: map[uint64][]string{}, steered: map[uint64]bool{}}
 			q.cells = append(q.cells, known[c.Name])
 		}
 	}
@@ -184,7 +190,7 @@ func (q *Queue) Next() (cell Cell, seed uint64, ok bool) {
 		seed = best.repeats[0]
 		best.repeats = best.repeats[1:]
 	default:
-		seed = best.newSeed()
+		seed = q.steeredSeed(best)
 	}
 	best.tries[seed]++
 	best.going++
@@ -277,6 +283,7 @@ func (q *Queue) End(r Run) {
 
 func (c *queued) end(r Run) {
 	c.going--
+	c.steering.add(r)
 	c.spent, c.usual = c.spent+r.Took, cmp.Or(r.Took, c.usual)
 	delete(c.erred, r.Seed)
 	if r.Verdict != harness.Error {

@@ -52,7 +52,7 @@ func ratesOf(history []Run, tonight string) rates {
 	all := rates{tonight: tonight, byCell: map[string][]*sample{}}
 	for i := range history {
 		r := &history[i]
-		if r.Repeat || r.Bug != "" || r.Verdict == harness.Error {
+		if r.isChosen() || r.Bug != "" || r.Verdict == harness.Error {
 			continue
 		}
 		samples := all.byCell[r.Cell]

@@ -17,7 +17,7 @@ type Tested struct {
 	Strikes    int    `json:"strikes"`    // faults that took effect in them
 	// Kinds has for each kind of fault the number of those runs in which it took effect.
 	Kinds map[string]int `json:"kinds"`
-	// Bound is the fraction of such runs that fail at most, with 95% confidence.
+	// Bound is the fraction of runs with random seeds that fail at most, with 95% confidence.
 	Bound float64 `json:"bound"`
 	// Repeats counts the seeds that were run because they had failed in earlier nights, and Recurred those that failed again.
 	Repeats  int `json:"repeats,omitempty"`
@@ -34,12 +34,19 @@ func testedIn(tonight []Run) []Tested {
 		recurred, _ := partition(repeats, (*Run).Failed)
 		failed, _ := partition(fresh, (*Run).Failed)
 		t := Tested{Target: target, Failed: len(failed), Repeats: len(repeats), Recurred: len(recurred)}
+		var random stats.Rate
 		for _, r := range fresh {
+			if !r.Steered {
+				random.Runs += r.count()
+			}
+			if !r.Steered && r.Failed() {
+				random.Hits++
+			}
 			t.Runs += r.count()
 			t.Operations += r.Operations
 			t.Strikes += r.Strikes
 		}
-		t.Bound = stats.Rate{Hits: t.Failed, Runs: t.Runs}.UpperBound()
+		t.Bound = random.UpperBound()
 		if t.Runs == len(fresh) { // a line that stands for several runs has the faults of only one
 			t.Kinds = countFaults(fresh)
 		}
