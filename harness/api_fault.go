@@ -108,6 +108,8 @@ type Strike struct {
 	Paced bool
 	// Leaderless omits the strike if one of the nodes with clients has been seen to lead.
 	Leaderless bool
+	// Latest, unless it is 0, omits the strike if its lane is not free by then. Earlier paced strikes decide when it is.
+	Latest time.Duration
 }
 
 // ErrNoCandidate is returned, possibly wrapped, by [Fault.Inject] if no node is left that the fault could affect: all

@@ -59,8 +59,9 @@ type Sites struct {
 	//   - "reaches": Text is the name of a site, or "a rare site" for one that the node has not been seen to reach;
 	//   - "renames": the node has renamed a file, and one of the two names contains Text;
 	//   - "syncs": it is about to sync a file whose path contains Text;
+	//     for both, "a rare file" stands for names that it has not renamed or synced before, apart from their numbers;
 	//   - "logs": it has logged a line that contains Text, or with "a rare line", a kind of line that it has not logged before.
-	// Seed selects among the rare sites and lines.
+	// Seed selects among the rare sites, files and lines.
 	Event, Text string
 }
 

@@ -11,11 +11,12 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
-// dataSettings are the tuning parameters that shape the data of a run. Whether they apply depends on the workload too, so they are not
-// among [SettingsOf] a target.
+// dataSettings are the tuning parameters that shape the load of a run. Whether they apply depends on the workload
+// too, so they are not among [SettingsOf] a target.
 var dataSettings = []Setting{
 	{Name: plankey.OpsPerKey, Doc: "operations on a key before it is replaced", Check: countUpTo(math.MaxInt32), AnyRuntime: true},
 	{Name: plankey.ValueSize, Doc: "maximum size of a padded value in bytes", Check: countUpTo(padding.MaxSize), AnyRuntime: true},
+	{Name: plankey.Load, Doc: "calls gather around faults", Values: []string{plankey.Bursts}, AnyRuntime: true},
 }
 
 func countUpTo(limit int) func(string) error {
@@ -41,6 +42,9 @@ func (t Test) checkData() error {
 	about := AboutOf(t.Target)
 	setsLifetime := t.dataParameter(plankey.OpsPerKey) > 0
 	switch {
+	case t.hasBursts() && (t.Rate == 0 || about.Application != nil || len(about.Tests)+len(t.Scenario.Steps) > 0):
+		return refuse("the tuning %s=%s needs a rate, and cannot be used with an application, a scenario or a "+
+			"project's own tests; remove it", plankey.Load, plankey.Bursts)
 	case setsLifetime && about.Application != nil:
 		return refuse("the tuning parameter %s cannot be used with an application, whose keys are replaced after each fault; remove it",
 			plankey.OpsPerKey)

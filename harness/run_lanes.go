@@ -46,6 +46,7 @@ type lanes struct {
 	events *occurrences  // what strikes can wait for
 	pacer  pacer         // may be nil unless a strike is paced
 	quiet  *quietPeriods // may be nil
+	bursts *bursts       // nil if the load is even
 	event  func(Event)   // records why paced strikes were omitted
 	// serves reports whether a node has clients. It may be nil unless a strike is for a leaderless cluster.
 	serves func(node string) bool
@@ -128,6 +129,9 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 				if s.Leaderless && slices.ContainsFunc(l.events.leadersBefore(time.Now()), l.serves) {
 					continue
 				}
+				if s.Latest > 0 && time.Since(l.origin) > s.Latest {
+					continue
+				}
 				event := l.await(ctx, s, old)
 				if ctx.Err() != nil || s.Paced && !l.awaitRestOrRecord(ctx, StepOmitted) {
 					return
@@ -187,7 +191,7 @@ func (l *lanes) plan(s Strike, lane int) int {
 	entry := history.Strike{
 		ID: len(l.strikes), Lane: lane, Fault: s.Fault.Name(), PlannedAt: s.At, PlannedFor: s.For, Seed: s.Seed,
 		State: history.Planned, When: s.When.String(), Until: s.Until.String(), Optional: s.Optional, Paced: s.Paced,
-		Leaderless: s.Leaderless, Strict: s.Strict, Step: s.Step,
+		Leaderless: s.Leaderless, Latest: s.Latest, Strict: s.Strict, Step: s.Step,
 	}
 	l.strikes = append(l.strikes, entry)
 	l.mu.Unlock()
@@ -308,6 +312,9 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent, h
 	if s.Paced {
 		awaitReaction = l.pacer.beforeFault(ctx, s)
 	}
+	if l.bursts != nil {
+		l.bursts.precede(ctx, s)
+	}
 	injection, began, err := l.inject(ctx, id, s, event.node)
 	now := time.Since(l.origin)
 	switch {
@@ -367,6 +374,9 @@ func (l *lanes) strike(ctx context.Context, id int, s Strike, event nodeEvent, h
 	l.heal(ctx, id, injection)
 	l.observeHeal(ctx, id)
 	l.events.add(s.Fault.Name(), "ends")
+	if l.bursts != nil {
+		l.bursts.fire()
+	}
 }
 
 // inject waits until no other lane is acting and injects the fault, unless the load has ended by then. began is when

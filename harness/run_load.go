@@ -32,6 +32,7 @@ type load struct {
 	writes   *latestWrites // nil after the load
 	pacer    *clusterPacer // nil after the load, or if the run has none
 	arrivals *arrivals     // nil if the workers have timetables, or no rate
+	bursts   *bursts       // nil if the load is even
 	gate     *gate         // nil except in the load of an application, or one that waits for invariants
 
 	random *toggle // nil except in the load of a scenario
@@ -79,6 +80,9 @@ type worker struct {
 	slot     int           // the next one of its timetable
 	isReader bool          // see [Test].Readers
 	current  Call          // the latest call that the generator gave it; guarded by load.mu
+
+	lastBurst  int // the number of the latest burst that it has joined
+	burstCalls int // that it still has to make in that burst
 
 	// These are nil unless the worker makes the calls of a scenario's steps.
 	steps       chan Call
@@ -285,6 +289,9 @@ func (l *load) awaitTurn(w *worker) bool {
 	if l.arrivals != nil {
 		return l.arrivals.await(w, l.stop)
 	}
+	if l.bursts != nil {
+		return l.awaitBurstOrSlot(w)
+	}
 	return !l.timed() || l.sleep(time.Until(l.due(w)))
 }
 
@@ -346,7 +353,7 @@ func (l *load) due(w *worker) time.Time {
 		free = l.ended // nothing is due after the end
 	default:
 	}
-	interval := float64(time.Second) * float64(l.test.Concurrency) / l.test.Rate
+	interval := float64(time.Second) * float64(l.test.Concurrency) / l.test.evenRate()
 	first := float64(w.id) / float64(l.test.Concurrency) // so that the workers are not in step
 	for missed := 0; ; missed++ {
 		at := l.start.Add(time.Duration((first + float64(w.slot) + w.rng.Float64()/2) * interval))

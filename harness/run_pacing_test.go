@@ -91,6 +91,23 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 	}
 }
 
+func TestAFaultIsOmittedIfEarlierOnesLastBeyondItsLatestStart(t *testing.T) {
+	for outage, want := range map[time.Duration]history.StrikeState{0: history.Healed, 12 * sec: history.Planned} {
+		test := pacedTest(t, outageUntil(outage, "n1", "n3"))
+		strikes := test.Nemesis[0].(script)
+		strikes[1] = strikes[0]
+		strikes[1].Optional = true
+		strikes[1].Latest = 10 * sec
+		res, err := inBubble(t, test)
+		if err != nil || res.Verdict != Valid {
+			t.Fatalf("an outage of %s: %s: %s, error %v", outage, res.Verdict, res.Reason, err)
+		}
+		if got := res.Recorded.History.Strikes[1].State; got != want {
+			t.Errorf("after an outage of %s, the second fault is %s, want %s", outage, got, want)
+		}
+	}
+}
+
 func TestPacedFaultsStopIfANodeDoesNotReturn(t *testing.T) {
 	for outage, want := range map[time.Duration]Validity{90 * sec: Unknown, time.Hour: Invalid} {
 		res, err := inBubble(t, pacedTest(t, outageUntil(outage, "n2")))

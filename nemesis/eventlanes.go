@@ -14,10 +14,23 @@ import (
 // extras are the faults of those lanes. One selects the node that had the event.
 var extras = []harness.Fault{Kill(One), Kill(One), Unplug(One), Unplug(One), Pause(One), Partition(One), Partition(One), Stop(One), Hang(One)}
 
+// interruptions are the faults for a node that is catching up. A leader repairs much of what an interrupted transfer
+// has left behind, so several of them also replace the leader.
+var interruptions = []harness.Fault{
+	Kill(One), Unplug(One), Kill(AllNodes), Kill(AllNodes), Unplug(AllNodes), Kill(LeaderOrOne), Stop(LeaderOrOne),
+	Pause(One), Partition(One),
+}
+
 var (
 	atRareSite = harness.Trigger{Who: nodeevent.AnyNode, What: nodeevent.Reaches + " " + nodeevent.RareSite}
 	atRareLine = harness.Trigger{Who: nodeevent.AnyNode, What: nodeevent.Logs + " " + nodeevent.RareLine}
 	atRename   = harness.Trigger{Who: nodeevent.AnyNode, What: nodeevent.Renames}
+
+	atRareRename = harness.Trigger{Who: nodeevent.AnyNode, What: nodeevent.Renames + " " + nodeevent.RareFile}
+	atRareSync   = harness.Trigger{Who: nodeevent.AnyNode, What: nodeevent.Syncs + " " + nodeevent.RareFile}
+
+	// inRecovery has the events that show a recovery or a change of role: a node learns what it does otherwise.
+	inRecovery = []harness.Trigger{atRareSite, atRareLine, atRareLine, atRareRename, atRareSync, atRename}
 )
 
 // drawDuration returns the duration of a fault that is over before the others notice, or after they have replaced the node.
@@ -41,7 +54,7 @@ func (l extraLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 		lasts := max(min(drawDuration(rng, failover), slot/2), 1)
 		strikes[i] = harness.Strike{
 			At:    time.Duration(i)*slot + time.Duration(rng.Float64()*float64(max(slot-lasts, 0))),
-			When:  draw(rng, []harness.Trigger{{}, {}, atRareSite, atRareSite, atRareLine, atRename}),
+			When:  draw(rng, append([]harness.Trigger{{}, {}, atRareSite}, inRecovery...)),
 			For:   lasts,
 			Fault: draw(rng, l.faults), Optional: true,
 		}
@@ -49,10 +62,12 @@ func (l extraLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	return strikes
 }
 
-// absenceLane takes a node away once. If it has interruptions, one of them follows as soon as the recovery does something new.
+// absenceLane takes a node away once. If it has interruptions, up to three of them follow, each as soon as the
+// recovery does something new. Each thus comes later in the recovery than the one before.
 type absenceLane struct {
 	absence       onceLane
 	interruptions []harness.Fault
+	watched       string // the node whose events they wait for, or nodeevent.AnyNode
 	failover      time.Duration
 }
 
@@ -63,10 +78,21 @@ func (l absenceLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	}
 
 	failover := min(l.failover, span/5)
-	return append(strikes, harness.Strike{
-		At:    strikes[0].At + strikes[0].For + failover/4,
-		When:  draw(rng, []harness.Trigger{atRareSite, atRareSite, atRareLine, atRename}),
-		For:   drawDuration(rng, failover),
-		Fault: draw(rng, l.interruptions), Optional: true,
-	})
+	at := strikes[0].At + strikes[0].For
+	for range 1 + rng.IntN(3) {
+		lasts := drawDuration(rng, failover/2)
+		at += failover / 4
+		if len(strikes) > 1 && at+lasts > span-failover { // reads must still show what the faults did
+			break
+		}
+		fault := draw(rng, l.interruptions)
+		strike := harness.Strike{At: at, When: draw(rng, inRecovery), For: lasts, Fault: fault, Optional: true}
+		strike.When.Who = l.watched
+		strikes = append(strikes, strike)
+		if needsElection(fault) { // the recovery cannot continue in time for another one
+			break
+		}
+		at += lasts
+	}
+	return strikes
 }

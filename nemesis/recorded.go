@@ -18,7 +18,7 @@ func Exactly(strikes []history.Strike) []Line {
 	lines := make([]Line, len(strikes))
 	for i, s := range strikes {
 		lines[i] = Line{At: s.PlannedAt, When: s.When, For: s.PlannedFor, Until: s.Until, Fault: s.Fault, Lane: s.Lane, Seed: s.Seed,
-			Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless, Strict: s.Strict}
+			Optional: s.Optional, Paced: s.Paced, Leaderless: s.Leaderless, Latest: s.Latest, Strict: s.Strict}
 	}
 	return lines
 }

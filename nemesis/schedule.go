@@ -33,6 +33,8 @@ type Line struct {
 	Paced bool `yaml:"paced,omitempty"`
 	// Leaderless omits the strike if the cluster names its leader.
 	Leaderless bool `yaml:"leaderless,omitempty"`
+	// Latest omits the strike if its lane is not free by then.
+	Latest time.Duration `yaml:"latest,omitempty"`
 	// Strict makes At a lower bound, and the run inconclusive without the strike: see [AsWritten].
 	Strict bool `yaml:"strict,omitempty"`
 }
@@ -70,7 +72,7 @@ func (l Line) strike(kinds []Kind) (harness.Strike, error) {
 	fault, err := Parse(kinds, l.Fault)
 	return harness.Strike{
 		At: l.At, When: when, For: l.For, Until: until, Fault: fault, Seed: l.Seed,
-		Optional: l.Optional, Paced: l.Paced, Leaderless: l.Leaderless, Strict: l.Strict,
+		Optional: l.Optional, Paced: l.Paced, Leaderless: l.Leaderless, Latest: l.Latest, Strict: l.Strict,
 	}, err
 }
 

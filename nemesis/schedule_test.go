@@ -199,7 +199,7 @@ func textOf(schedule [][]harness.Strike) *bytes.Buffer {
 		for _, s := range strikes {
 			fmt.Fprintf(&text, "- {at: %v, for: %v, fault: %q, lane: %d, seed: %d, optional: %t, paced: %t, leaderless: %t",
 				s.At, s.For, s.Fault.Name(), lane, s.Seed, s.Optional, s.Paced, s.Leaderless)
-			fmt.Fprintf(&text, ", strict: %t", s.Strict)
+			fmt.Fprintf(&text, ", strict: %t, latest: %v", s.Strict, s.Latest)
 			for key, trigger := range map[string]harness.Trigger{"when": s.When, "until": s.Until} {
 				if trigger != (harness.Trigger{}) {
 					fmt.Fprintf(&text, ", %s: %q", key, trigger)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
 // searchTime is how long the load of a run lasts in a search. Many short runs reach more places than a few long ones. An ambush is over
@@ -20,7 +21,7 @@ const (
 var searchRates = []float64{60, 100, 200, 300}
 
 // Search draws from the seed of a test what the test leaves open: the faults, the number of nodes and
-// clients, the rate of the calls, and the tuning, which includes how long a key is used and how large the values are. Nemesis and
+// clients, the rate of the calls, the number of keys, and the tuning, which includes the shape of the load. Nemesis and
 // Tuning leave it open if they are nil, so an empty one means none.
 //
 // For a real server, whose target is a [harness.Builder], each seed has a few of the faults that the server can have in the test's
@@ -52,12 +53,19 @@ func Search(test harness.Test) harness.Test {
 	test.TimeLimit = cmp.Or(test.TimeLimit, drawn.TimeLimit)
 	if test.Tuning == nil && drawn.Tuning != nil {
 		test.Tuning = drawn.Tuning
-		drawData(test)
+		drawData(&test)
 	}
 	if drawn.OpTimeout > 0 {
 		test.OpTimeout = cmp.Or(test.OpTimeout, drawn.OpTimeout+test.Regions.Allowance())
 	}
 	return test
+}
+
+// drawLoad gives half of the runs a load with bursts.
+func drawLoad(rng *rand.Rand, tuning harness.Tuning) {
+	if rng.IntN(2) == 0 {
+		tuning[plankey.Load] = plankey.Bursts
+	}
 }
 
 func isSimulated(test harness.Test) bool {
@@ -77,6 +85,10 @@ func drawForService(rng *rand.Rand, target harness.Target) (drawn harness.Test, 
 	drawn = harness.Test{
 		Nemesis: Swarm(), Nodes: 3 + 2*rng.IntN(2), Rate: draw(rng, searchRates), TimeLimit: searchTime,
 		Tuning: harness.DrawTuning(rng, settings, hunts || lurks),
+	}
+
+	if !hunts && !lurks {
+		drawLoad(rng, drawn.Tuning)
 	}
 
 	switch {

@@ -113,6 +113,12 @@ func (l serverLane) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 		fault := draw(rng, faults)
 		strikes = append(strikes, harness.Strike{At: at, For: lasts, Fault: fault, Optional: true})
 
+		// A command may find the state that its own previous run has left, or that run still in progress.
+		if _, isCommand := fault.(admin); isCommand && at+2*lasts < end && rng.IntN(4) == 0 {
+			at += lasts
+			strikes = append(strikes, harness.Strike{At: at, For: lasts, Fault: fault, Optional: true})
+		}
+
 		rest := max(jittered(rng, gap), time.Millisecond)
 		if needsElection(fault) {
 			rest = max(rest, failover-lasts)

@@ -2,12 +2,15 @@ package nemesis
 
 import (
 	"cmp"
+	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/nodeevent"
 	"github.com/capsize-dev/capsize/internal/contract/pacing"
 )
 
@@ -48,6 +51,8 @@ type serverRun struct {
 	drawn          harness.Test
 	budget         float64
 	clientsPerNode int
+	// hasAbsence means that the run is about one long absence of a node, and so about the writes that it misses.
+	hasAbsence bool
 }
 
 // drawForServer draws the settings of one run. It draws the same again for a test that has been completed with them.
@@ -76,8 +81,26 @@ func drawForServer(rng *rand.Rand, given harness.Test) (drawn harness.Test, clie
 		scenario = r.maintain
 	}
 	scenario()
+	if !r.hasAbsence {
+		r.outweighStart()
+	}
+	if !r.hasAbsence && r.about.Application == nil {
+		drawLoad(rng, r.drawn.Tuning)
+	}
 	r.drawn.Rate = max(1, float64(int(r.budget/r.drawn.TimeLimit.Seconds())))
 	return r.drawn, r.clientsPerNode
+}
+
+// quickStart is the About.Startup of a cluster whose start costs little beside a run of the usual length.
+const quickStart = 2 * time.Second
+
+// outweighStart gives a cluster that is slow to start a longer run, and so more faults. It does not measure the start,
+// because the seed must describe the whole run.
+func (r *serverRun) outweighStart() {
+	const maxFactor = 4 // a crash wastes the rest of a run, and a long one is slow to shrink
+	factor := min(max(r.about.Startup/quickStart, 1), maxFactor)
+	r.drawn.TimeLimit *= factor
+	r.budget *= math.Sqrt(float64(factor)) // so that each fault still meets operations
 }
 
 func (r *serverRun) drawNodes() int {
@@ -120,6 +143,7 @@ func (r *serverRun) scenarios() []func() {
 	offer(4, true, func() { r.combine(mixed, draw(r.rng, []serverStyle{mixed, crashLoop, failovers})) })
 	offer(min(max(len(r.commands()), 3), 6), hasCommands, r.operate) // so that more commands do not make each one rarer
 	offer(1, !r.about.NoSnapshots, r.outrun)
+	offer(6, !r.about.NoSnapshots, r.interruptRecovery)
 	offer(2, r.about.Quorum, r.restartWithout)
 	offer(1, isSimulated(r.given), r.outlast)
 
@@ -210,6 +234,20 @@ func (r *serverRun) outrun() {
 	r.clientsPerNode = heavyClientsPerNode
 }
 
+// interruptRecovery lets a follower fall behind by as much as a small server keeps for it, and strikes while it catches
+// up. It watches only that node, because an event of any other would mostly come first.
+func (r *serverRun) interruptRecovery() {
+	node := "n1"
+	if names := r.about.Roles.Nodes(); len(names) > 0 {
+		node = draw(r.rng, names)
+	}
+	r.addAbsence(Only(node), 0.35, node) // late enough for the node to have snapshots of its own
+	r.budget = max(r.budget, slices.Max(operationBudgets))
+	if r.rng.IntN(2) == 0 {
+		r.addLane(operations(r.commands()))
+	}
+}
+
 // restartWithout makes a follower need a snapshot, by restarting the others while it is away. Some servers keep less of their log on disk
 // than in memory, and others compact it when they stop.
 func (r *serverRun) restartWithout() {
@@ -258,20 +296,30 @@ func (r *serverRun) toleratesWipe() bool {
 	return r.about.SurvivesDiskLoss != "" && r.drawn.Nodes >= 3 && r.canUse(Wipe(One))
 }
 
-// leaveBehind keeps a node away for most of the load, and in half of the runs interrupts its recovery. The run has all of the server's own
-// settings, and none that would slow its writes.
+// leaveBehind is addAbsence, and in half of the runs interrupts the recovery at an event of any node.
 func (r *serverRun) leaveBehind(node Targets) {
+	r.addAbsence(node, 0.05, draw(r.rng, []string{"", nodeevent.AnyNode}))
+}
+
+// addAbsence keeps a node away from a fraction of the load on. The run has all of the server's own settings, and none
+// that would slow its writes. The events of watched interrupt the recovery, unless that is "".
+func (r *serverRun) addAbsence(node Targets, from float64, watched string) {
+	const until = 0.7
+	r.hasAbsence = true
 	absences := r.usable([]harness.Fault{Partition(Shape(node)), Partition(Shape(node)), Refuse(Shape(node)), Kill(node), Pause(node)})
 	if len(absences) > 0 {
-		lane := absenceLane{absence: onceLane{draw(r.rng, absences), 0.05, 0.65}, failover: r.failover}
-		if r.rng.IntN(2) == 0 {
-			lane.interruptions = append(r.extraFaults(), r.usable([]harness.Fault{Kill(LeaderOrOne), Stop(LeaderOrOne)})...)
+		absence := onceLane{draw(r.rng, absences), from, until - from}
+		lane := absenceLane{absence: absence, watched: watched, failover: r.failover}
+		if watched != "" {
+			lane.interruptions = r.usable(interruptions)
 		}
 		r.drawn.Nemesis = append(r.drawn.Nemesis, lane)
 	}
 
 	own := slices.DeleteFunc(harness.SettingsIn(r.given.Target, r.runtime), func(s harness.Setting) bool { return !s.AnyRuntime })
-	r.drawn.Tuning = harness.DrawTuning(r.rng, own, true)
+	maps.Copy(r.drawn.Tuning, harness.DrawTuning(r.rng, own, true))
+	delete(r.drawn.Tuning, harness.SlowDisks)
+	delete(r.drawn.Tuning, harness.SlowLinks)
 	r.preferThreeNodes()
 }
 

@@ -23,6 +23,7 @@ type Standard struct {
 	observed time.Duration // how long a fault lasts after the cluster has reacted
 	downtime time.Duration // of a node that is restarted in order to test the restart, and not its absence
 	startup  time.Duration
+	budget   time.Duration // for a round with its repeats; 0 if they always come
 	size     int
 	filter   faultFilter
 }
@@ -38,6 +39,7 @@ type step struct {
 	standIn *step // replaces it in such a time limit
 
 	isLeaderless bool // see harness.Strike
+	isRepeat     bool // it only gives a bug of timing another chance: see [Standard.latestStart]
 }
 
 // briefOutage ends before most failovers begin. A primary that returns without its latest writes can then take its replicas with it.
@@ -71,7 +73,7 @@ func NewStandard(test harness.Test) Standard {
 	s.rest = pacing.ClusterRest(s.failover)
 	s.observed = pacing.ClusterObservation(s.failover)
 	s.downtime = briefOutage
-	if s.failover <= pacing.QuickFailover && about.Application == nil {
+	if pacing.IsQuick(s.failover) && about.Application == nil {
 		s.downtime = quickRestart
 	}
 	s.filter = newFaultFilter(about, test.Runtime)
@@ -95,6 +97,9 @@ func NewStandard(test harness.Test) Standard {
 	}
 	return s
 }
+
+// quickRound is the time for one round of a small cluster that starts and fails over quickly.
+const quickRound = 45 * time.Second
 
 // partitionBudget is for the partitions of the leader. Whether one finds a bug depends on the requests in flight, so quick ones are repeated.
 const partitionBudget = 18 * time.Second
@@ -120,7 +125,11 @@ func (s *Standard) addForCluster(about harness.About, runtime string, untilFailo
 		s.add(sideFaultLimit, Partition(Shape(served.targets(One))))
 		for range partitionBudget/untilFailover - 1 {
 			s.add(untilFailover, Partition(Shape(leader)))
+			s.round[len(s.round)-1].isRepeat = true
 		}
+	}
+	if len(others) == 0 && pacing.IsQuick(s.failover) && s.startup == 0 {
+		s.budget = quickRound
 	}
 	for _, role := range others {
 		if role.size > 1 && !role.hasLeader && !served.hasLeader {
@@ -156,8 +165,13 @@ func (s *Standard) addChances(leader Targets, runtime string) {
 	if runtime != harness.LocalRuntime { // which cannot lose packets
 		s.addExtra(pacing.Observation, Loss(leader, LossShare))
 	}
-	for range restartBudget / (briefOutage + max(s.startup, time.Second) + s.rest) {
-		s.addExtra(s.downtime, Kill(leader))
+	kill := Kill(leader)
+	if !s.filter.canUse(kill) {
+		return
+	}
+	for i := range restartBudget / (briefOutage + max(s.startup, time.Second) + s.rest) {
+		s.addExtra(s.downtime, kill)
+		s.round[len(s.round)-1].isRepeat = i > 0
 	}
 }
 
@@ -313,13 +327,33 @@ func (s Standard) Faults() []harness.Fault {
 func (s Standard) ExpectedTime() time.Duration {
 	total := s.rest
 	for _, step := range s.round {
-		total += step.expected + s.rest
-		switch step.fault.(type) {
-		case kill, unplug, stop, roll, move:
-			total += max(s.startup, time.Second)
-		}
+		total += s.expectedTimeOf(step)
 	}
 	return total.Round(5 * time.Second)
+}
+
+// expectedTimeOf includes the recovery.
+func (s Standard) expectedTimeOf(step step) time.Duration {
+	switch step.fault.(type) {
+	case kill, unplug, stop, roll, move:
+		return step.expected + s.rest + max(s.startup, time.Second)
+	}
+	return step.expected + s.rest
+}
+
+// latestStart returns the Latest of a step's strike in a single round. A repeat is cheap only if elections are, so it
+// is omitted once the faults that must follow would not fit the budget.
+func (s Standard) latestStart(i int) time.Duration {
+	if s.budget == 0 || !s.round[i].isRepeat {
+		return 0
+	}
+	latest := s.budget - s.expectedTimeOf(s.round[i])
+	for _, later := range s.round[i+1:] {
+		if !later.isRepeat && !later.isLeaderless {
+			latest -= s.expectedTimeOf(later)
+		}
+	}
+	return max(latest, time.Second)
 }
 
 // ShortestTime is [Standard.ExpectedTime] for the round of a short time limit. That round has no rolling restart, no new address, no
@@ -358,7 +392,7 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 	var strikes []harness.Strike
 	var earliest time.Duration
 	for len(round) > 0 && earliest < span {
-		for _, step := range round {
+		for i, step := range round {
 			fault := step.fault
 			if len(strikes) > 0 {
 				fault = s.afterOthers(fault)
@@ -374,6 +408,9 @@ func (s Standard) Plan(rng *rand.Rand, span time.Duration) []harness.Strike {
 				At: earliest, For: limit, Fault: fault, Paced: true, Optional: isOptional,
 				Leaderless: step.isLeaderless,
 			})
+			if isOneRound {
+				strikes[i].Latest = s.latestStart(i)
+			}
 			if !step.isLeaderless { // the next fault must not wait for one that is omitted
 				earliest += min(limit, s.observed) + s.rest
 			}

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"strconv"
@@ -10,13 +11,16 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/plankey"
 )
 
-// This file chooses the data of a search's run: how long a key is used, and how large its values are.
+// This file chooses the data of a search's run: how many keys it has, how long a key is used, and how large its values
+// are.
 
 // dataStream keeps these choices apart from the others, so that they do not change the faults, the load or the cluster of a seed.
 const dataStream = 2
 
-// In both lists, 0 keeps the default.
+// In these lists, 0 keeps the default.
 var (
+	// keyCounts are keys in use at once. On few, clients contend. Many keep writes that no later one has replaced.
+	keyCounts = []int{0, 0, 2, 16}
 	// keyLifetimes are operations per key. The workload's MaxOpsPerKey limits them.
 	keyLifetimes = []int{0, 0, 0, 8, 30, 500, math.MaxInt, math.MaxInt}
 	// valueSizes are in bytes, in ascending order. The values of the last two cross the boundaries of 4 KiB pages.
@@ -29,8 +33,9 @@ const (
 	maxLiveBytes = 1 << 20  // if each key held one value; a server may copy them all into every snapshot
 )
 
-// drawData adds the parameters of the data to the tuning of a test, which must have its rate and its time limit.
-func drawData(test harness.Test) {
+// drawData adds the number of keys and the parameters of the data to a test, which must have its tuning, its rate and
+// its time limit.
+func drawData(test *harness.Test) {
 	rng := rand.New(rand.NewPCG(test.Seed, dataStream))
 	lifetime := min(draw(rng, keyLifetimes), test.Workload.MaxOpsPerKey)
 	sizes := valueSizes[:1+rng.IntN(len(valueSizes))]
@@ -38,6 +43,9 @@ func drawData(test harness.Test) {
 	about := harness.AboutOf(test.Target)
 	if about.Application != nil {
 		return
+	}
+	if keys := draw(rng, keyCounts); test.Workload.MaxOpsPerKey > 0 { // the keys of other workloads are not alike
+		test.Keys = cmp.Or(test.Keys, keys)
 	}
 	if lifetime > 0 {
 		test.Tuning[plankey.OpsPerKey] = strconv.Itoa(lifetime)

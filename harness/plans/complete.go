@@ -77,7 +77,7 @@ func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
 	usual.Keys = cmp.Or(usual.Keys, c.swarmKeys(p.Under(usual)))
 	if p.IsSwarm() {
 		usual = c.withinReach(usual, p.Under(usual))
-		usual.Tuning = c.withDrawnData(usual.Tuning, p.Under(usual), target)
+		usual = c.withDrawnData(usual, p.Under(usual), target)
 	}
 	p = p.Under(usual)
 	if p, err = p.withInheritedVariables(); err != nil {

@@ -147,6 +147,7 @@ func (p Plan) withObservedTimes(res harness.Results) Plan {
 			line.Paced = false
 			line.Optional = false
 			line.Leaderless = false
+			line.Latest = 0
 		}
 		end = max(end, line.At+line.For)
 	}

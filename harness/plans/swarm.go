@@ -87,27 +87,30 @@ func (c Parts) withinReach(chosen, p Plan) Plan {
 	return chosen
 }
 
-// withDrawnData adds the parameters of the data to the tuning that a seed has chosen. They are chosen last, because they depend on the
-// workload and the load. p is the plan with all other values.
-func (c Parts) withDrawnData(chosen string, p Plan, target harness.Target) string {
+// withDrawnData adds the number of keys and the parameters of the data to what a seed has chosen. They are chosen last,
+// because they depend on the workload and the load. p is the plan with all other values.
+func (c Parts) withDrawnData(chosen, p Plan, target harness.Target) Plan {
 	workload, err := c.Workload(p.workloadToRun())
-	if err != nil || chosen == "" || len(p.Tests) > 0 { // the error is reported when the plan becomes a test
+	if err != nil || chosen.Tuning == "" || len(p.Tests) > 0 { // the error is reported when the plan becomes a test
 		return chosen
 	}
 	drawn := nemesis.Search(harness.Test{
 		Target: target, Workload: workload, Seed: *p.Seed, Runtime: p.Runtime, Rate: p.Rate, TimeLimit: p.TimeLimit,
-	}).Tuning
-	if p.Rate == 0 { // nothing would limit the bytes that the run stores
-		delete(drawn, plankey.ValueSize)
-	}
+	})
 
-	tuning, _ := record.ParseTuning(chosen) // it was formatted from a tuning
+	tuning, _ := record.ParseTuning(chosen.Tuning) // it was formatted from a tuning
 	for _, name := range []string{plankey.OpsPerKey, plankey.ValueSize} {
-		if value, isDrawn := drawn[name]; isDrawn {
+		if value, isDrawn := drawn.Tuning[name]; isDrawn {
 			tuning[name] = value
 		}
 	}
-	return tuning.String()
+	if p.Rate == 0 { // nothing would limit the bytes that the run stores, and there is no pause between bursts
+		delete(tuning, plankey.ValueSize)
+		delete(tuning, plankey.Load)
+	}
+	chosen.Tuning = tuning.String()
+	chosen.Keys = cmp.Or(chosen.Keys, drawn.Keys)
+	return chosen
 }
 
 // requestsOf estimates how many requests in a row an operation of a workload takes.

@@ -189,7 +189,7 @@ func (p Plan) Planned(test harness.Test) (Plan, error) {
 			p.Nemesis = ""
 			p.Schedule = append(p.Schedule, nemesis.Line{At: s.At, When: s.When.String(), For: s.For, Until: s.Until.String(),
 				Fault: s.Fault.Name(), Lane: lane, Seed: s.Seed, Optional: s.Optional, Paced: s.Paced,
-				Leaderless: s.Leaderless, Strict: s.Strict})
+				Leaderless: s.Leaderless, Latest: s.Latest, Strict: s.Strict})
 		}
 	}
 	return p, nil

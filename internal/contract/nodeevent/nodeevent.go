@@ -18,8 +18,8 @@ const AnyNode = "node"
 // The verbs. A text may follow each of them.
 const (
 	Reaches = "reaches" // a call site, or RareSite
-	Renames = "renames" // a part of the old or the new name, or nothing for any file
-	Syncs   = "syncs"   // a part of the path, or nothing for any file
+	Renames = "renames" // a part of the old or the new name, RareFile, or nothing for any file
+	Syncs   = "syncs"   // a part of the path, RareFile, or nothing for any file
 	Logs    = "logs"    // a part of the line, or RareLine
 )
 
@@ -27,6 +27,7 @@ const (
 const (
 	RareSite = "a rare site"
 	RareLine = "a rare line"
+	RareFile = "a rare file" // names that differ only in their numbers count as one
 )
 
 // MaxLateness is how long after its planned time a strike comes if it waits for an event of any kind that does not occur.
@@ -49,7 +50,8 @@ func IsIn(trigger string) bool {
 
 // IsSeeded reports whether the seed selects the event.
 func IsSeeded(verb, text string) bool {
-	return verb == Reaches && text == RareSite || verb == Logs && text == RareLine
+	isFile := verb == Renames || verb == Syncs
+	return verb == Reaches && text == RareSite || verb == Logs && text == RareLine || isFile && text == RareFile
 }
 
 // Check returns an error if the text cannot follow the verb.

@@ -20,10 +20,13 @@ func Rest(failover time.Duration) time.Duration {
 // QuickFailover is assumed for a target that does not state its failover time.
 const QuickFailover = 2 * time.Second
 
+// IsQuick reports whether a cluster fails over within an election or two of a common Raft library.
+func IsQuick(failover time.Duration) bool { return failover <= 2*QuickFailover }
+
 // ClusterRest is the [Rest] of a datastore. One that fails over quickly needs less than an application, whose services
 // must reconnect.
 func ClusterRest(failover time.Duration) time.Duration {
-	if failover <= QuickFailover {
+	if IsQuick(failover) {
 		return 750 * time.Millisecond
 	}
 	return Rest(failover)
@@ -32,7 +35,7 @@ func ClusterRest(failover time.Duration) time.Duration {
 // ClusterObservation is the [Observation] of a datastore. One that fails over quickly has shown its reaction sooner. It
 // is still longer than the default timeout of an operation.
 func ClusterObservation(failover time.Duration) time.Duration {
-	if failover <= QuickFailover {
+	if IsQuick(failover) {
 		return 1250 * time.Millisecond
 	}
 	return Observation

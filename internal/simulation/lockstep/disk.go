@@ -115,6 +115,7 @@ func (h *host) track(d *disk, dir string) error {
 	if err != nil {
 		return err
 	}
+	model.NeverTears = h.Env.Tuning[tearingSetting] != ""
 	for _, inode := range d.mapped {
 		model.Map(inode)
 	}

@@ -86,6 +86,18 @@ func TestARareEventIsOneThatTheNodeHasNotHadBefore(t *testing.T) {
 	}
 }
 
+// The store renames the same file for every write, so that is rare only the first time.
+func TestARareFileIsOneThatTheNodeHasNotUsedBefore(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const atRareRename = "when: 0s after node renames a rare file, for: 10ms, fault: clock, seed: 2, optional: true}"
+	schedule := []string{"- {at: 0s, " + atRareRename, "- {at: 1s, " + atRareRename}
+	o := plan{server: "store -disk snapshot", flags: "--time-limit 5s --rate 20", schedule: schedule}.run(t)
+	if got, want := o.eventsOfStrikes(), []string{"n1 renames snapshot.new to snapshot", ""}; !slices.Equal(got, want) {
+		t.Errorf("the faults came at %q, want %q", got, want)
+	}
+}
+
 func TestAFaultComesLateIfItsEventDoesNot(t *testing.T) {
 	t.Parallel()
 	o := plan{server: "store", flags: "--time-limit 7s --rate 20", schedule: []string{faultAt("kill", "n1 renames")}}.run(t)

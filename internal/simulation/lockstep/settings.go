@@ -12,6 +12,7 @@ import (
 // The names of the tuning parameters.
 const (
 	journalSetting  = replay.JournalParameter
+	tearingSetting  = "tearing"
 	dateSetting     = "date"
 	tolerateSetting = "tolerate"
 )
@@ -19,6 +20,7 @@ const (
 // Settings are the tuning parameters of every server in simulation.
 var Settings = []harness.Setting{
 	{Name: journalSetting, Doc: "any fsync also makes earlier directory changes durable", Values: []string{"ordered"}},
+	{Name: tearingSetting, Doc: "a power loss discards all unsynced writes, and tears none", Values: []string{"off"}},
 	{Name: dateSetting, Doc: "the date on the nodes' clocks, such as 2027-03-01", Check: checkDate},
 	{Name: tolerateSetting, Doc: "unsupported system calls that the server can do without, joined by +", Check: checkCalls},
 }

@@ -125,14 +125,20 @@ func breakpointAt(at harness.Sites) wire.Selection {
 
 	// Something rare, such as a catch-up, reaches many new sites and logs a few new lines. Selecting only some of them lets the seed
 	// decide how far it gets.
+	// A node always remembers its files and lines, so it need not observe those first.
 	switch {
-	case at.Event == nodeevent.Renames:
-		b.Event = wire.AtRename
-	case at.Event == nodeevent.Syncs:
+	case at.Event == nodeevent.Renames, at.Event == nodeevent.Syncs:
 		b.Event = wire.AtSync
+		if at.Event == nodeevent.Renames {
+			b.Event = wire.AtRename
+		}
+		b.IsNew = at.Text == nodeevent.RareFile
+		b.MaxRank = math.MaxUint64 >> (at.Seed % 2)
+		b.ObserveUntil = 0
 	case at.Event == nodeevent.Logs && at.Text == nodeevent.RareLine:
 		b.Event = wire.AtNewPhrase
 		b.MaxRank = math.MaxUint64 >> (1 + at.Seed%3)
+		b.ObserveUntil = 0
 	case at.Event == nodeevent.Logs:
 		b.Event = wire.AtLine
 	case at.Event == nodeevent.Reaches && at.Text == nodeevent.RareSite:

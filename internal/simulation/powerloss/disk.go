@@ -22,6 +22,8 @@ const (
 type Disk struct {
 	// MustDiscard rules out the power losses that could not show a missing sync: see [recovery.mustDiscard].
 	MustDiscard bool
+	// NeverTears makes a power loss discard all unsynced changes of each file, so that no part of one survives.
+	NeverTears bool
 	// Recreated, unless it is nil, is called for each removed file that a power loss brings back under a new inode number.
 	Recreated func(oldInode, newInode uint64)
 

@@ -330,3 +330,21 @@ func TestAPowerLossThatMustDiscardShowsAMissingSync(t *testing.T) {
 		t.Error("the pointer never survived without its data")
 	}
 }
+
+func TestAPowerLossThatNeverTearsKeepsNoPartOfAWrite(t *testing.T) {
+	for _, neverTears := range []bool{false, true} {
+		keptSome := false
+		for seed := range uint64(30) {
+			f := newFixture(t, false)
+			f.disk.NeverTears = neverTears
+			f.create("log", "synced")
+			f.syncAll()
+			f.write("log", 6, strings.Repeat("x", 3*pageSize))
+			f.powerLoss(seed)
+			keptSome = keptSome || f.read("log") != "synced"
+		}
+		if keptSome == neverTears {
+			t.Errorf("never tears: %t, but unsynced data has survived: %t", neverTears, keptSome)
+		}
+	}
+}

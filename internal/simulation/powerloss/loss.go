@@ -42,7 +42,11 @@ func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
 		if f.isResized() {
 			r.loss.Resized++
 		}
-		f.loseUnsynced(rng, &r.loss, r.mustDiscard(f, r.unsynced[i+1:]))
+		if d.NeverTears {
+			f.loseAll(&r.loss)
+		} else {
+			f.loseUnsynced(rng, &r.loss, r.mustDiscard(f, r.unsynced[i+1:]))
+		}
 	}
 	r.loseAttributes()
 	return r

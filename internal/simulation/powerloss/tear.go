@@ -21,8 +21,14 @@ func (f *file) loseUnsynced(rng *rand.Rand, loss *Loss, losesLatest bool) {
 	case 1:
 		f.keepSubset(rng, loss, losesLatest)
 	default:
-		loss.Bytes += f.unsyncedBytes()
+		f.loseAll(loss)
 	}
+	f.discardPending()
+}
+
+// loseAll discards all pending changes of the file, and adds them to loss.
+func (f *file) loseAll(loss *Loss) {
+	loss.Bytes += f.unsyncedBytes()
 	f.discardPending()
 }
 

@@ -37,9 +37,27 @@ func isDrawn(hash uint64, b *wire.Selection) bool {
 
 // reachFile is the breakpoint of an operation on a file of the disk.
 func reachFile(event wire.Event, description string) {
-	if isServer() {
-		stopIf(description, func(b *wire.Selection) bool { return b.Event == event && hasText(description, b) })
+	if !isServer() {
+		return
 	}
+	hash := mix(patternHash(description), uint64(event))
+	isNew := markSeen(hash)
+	stopIf(description, func(b *wire.Selection) bool {
+		if b.IsNew {
+			return b.Event == event && isNew && isDrawn(hash, b)
+		}
+		return b.Event == event && hasText(description, b)
+	})
+}
+
+// patternHash is the same for names that differ only in their numbers, decimal or hexadecimal.
+func patternHash(name string) (hash uint64) {
+	for i := range len(name) {
+		if c := name[i]; (c < '0' || c > '9') && (c|0x20 < 'a' || c|0x20 > 'f') {
+			hash = mix(hash, uint64(c))
+		}
+	}
+	return hash
 }
 
 // reachLog is the breakpoint of a write to the log.
