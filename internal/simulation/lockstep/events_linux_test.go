@@ -86,13 +86,15 @@ func TestARareEventIsOneThatTheNodeHasNotHadBefore(t *testing.T) {
 	}
 }
 
-// The store renames the same file for every write, so that is rare only the first time.
+// The store renames the same file for every write, so that is rare only the first time. The check of the contract would
+// make that write before the load.
 func TestARareFileIsOneThatTheNodeHasNotUsedBefore(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const atRareRename = "when: 0s after node renames a rare file, for: 10ms, fault: clock, seed: 2, optional: true}"
 	schedule := []string{"- {at: 0s, " + atRareRename, "- {at: 1s, " + atRareRename}
-	o := plan{server: "store -disk snapshot", flags: "--time-limit 5s --rate 20", schedule: schedule}.run(t)
+	const flags = "--time-limit 5s --rate 20 --no-contract"
+	o := plan{server: "store -disk snapshot", flags: flags, schedule: schedule}.run(t)
 	if got, want := o.eventsOfStrikes(), []string{"n1 renames snapshot.new to snapshot", ""}; !slices.Equal(got, want) {
 		t.Errorf("the faults came at %q, want %q", got, want)
 	}
