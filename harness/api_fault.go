@@ -108,7 +108,7 @@ type Strike struct {
 	Paced bool
 	// Leaderless omits the strike if one of the nodes with clients has been seen to lead.
 	Leaderless bool
-	// Latest, unless it is 0, omits the strike if its lane is not free by then. Earlier paced strikes decide when it is.
+	// Latest, unless it is 0, makes the strike Leaderless if its lane is not free by then.
 	Latest time.Duration
 }
 

@@ -48,7 +48,7 @@ type lanes struct {
 	quiet  *quietPeriods // may be nil
 	bursts *bursts       // nil if the load is even
 	event  func(Event)   // records why paced strikes were omitted
-	// serves reports whether a node has clients. It may be nil unless a strike is for a leaderless cluster.
+	// serves reports whether a node has clients. It may be nil unless a strike is Leaderless or has a Latest.
 	serves func(node string) bool
 
 	surveyed atomic.Bool // see surveyBeforeFaults
@@ -126,10 +126,9 @@ func (l *lanes) run(ctx context.Context, schedule [][]Strike) {
 		group.Go(func() {
 			old := before
 			for i, s := range strikes {
-				if s.Leaderless && slices.ContainsFunc(l.events.leadersBefore(time.Now()), l.serves) {
-					continue
-				}
-				if s.Latest > 0 && time.Since(l.origin) > s.Latest {
+				// Without a leader, each of these is another node's turn.
+				isSpare := s.Leaderless || s.Latest > 0 && time.Since(l.origin) > s.Latest
+				if isSpare && slices.ContainsFunc(l.events.leadersBefore(time.Now()), l.serves) {
 					continue
 				}
 				event := l.await(ctx, s, old)

@@ -92,18 +92,27 @@ func TestPacedFaultsFollowTheCluster(t *testing.T) {
 }
 
 func TestAFaultIsOmittedIfEarlierOnesLastBeyondItsLatestStart(t *testing.T) {
-	for outage, want := range map[time.Duration]history.StrikeState{0: history.Healed, 12 * sec: history.Planned} {
-		test := pacedTest(t, outageUntil(outage, "n1", "n3"))
+	for name, c := range map[string]struct {
+		target Target
+		latest time.Duration
+		want   history.StrikeState
+	}{
+		"in time":              {ledTarget{succession: 10 * sec}, 20 * sec, history.Healed},
+		"too late":             {ledTarget{succession: 10 * sec}, 2 * sec, history.Planned},
+		"the next node's turn": {fakeTarget{}, 2 * sec, history.Healed},
+	} {
+		test := pacedTest(t, outageUntil(0))
+		test.Target = c.target
 		strikes := test.Nemesis[0].(script)
 		strikes[1] = strikes[0]
 		strikes[1].Optional = true
-		strikes[1].Latest = 10 * sec
+		strikes[1].Latest = c.latest
 		res, err := inBubble(t, test)
 		if err != nil || res.Verdict != Valid {
-			t.Fatalf("an outage of %s: %s: %s, error %v", outage, res.Verdict, res.Reason, err)
+			t.Fatalf("%s: %s: %s, error %v", name, res.Verdict, res.Reason, err)
 		}
-		if got := res.Recorded.History.Strikes[1].State; got != want {
-			t.Errorf("after an outage of %s, the second fault is %s, want %s", outage, got, want)
+		if got := res.Recorded.History.Strikes[1].State; got != c.want {
+			t.Errorf("%s: the second fault is %s, want %s", name, got, c.want)
 		}
 	}
 }

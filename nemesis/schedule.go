@@ -33,7 +33,7 @@ type Line struct {
 	Paced bool `yaml:"paced,omitempty"`
 	// Leaderless omits the strike if the cluster names its leader.
 	Leaderless bool `yaml:"leaderless,omitempty"`
-	// Latest omits the strike if its lane is not free by then.
+	// Latest makes the strike Leaderless if its lane is not free by then.
 	Latest time.Duration `yaml:"latest,omitempty"`
 	// Strict makes At a lower bound, and the run inconclusive without the strike: see [AsWritten].
 	Strict bool `yaml:"strict,omitempty"`

@@ -192,7 +192,7 @@ type Strike struct {
 	Step int `json:"step,omitempty"`
 	// Leaderless is true if the strike was to be omitted in a cluster that names its leader.
 	Leaderless bool `json:"leaderless,omitempty"`
-	// Latest, unless it is 0, is the time after which the strike was to be omitted.
+	// Latest, unless it is 0, is the time after which the strike was to count as Leaderless.
 	Latest time.Duration `json:"latest_ns,omitempty"`
 	// RuledOut is true if the strike was skipped because the system cannot have such a failure, as a node with a static address cannot move.
 	RuledOut bool `json:"ruled_out,omitempty"`
