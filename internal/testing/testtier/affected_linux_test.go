@@ -36,7 +36,7 @@ for dir in ` + allPackages + `; do mkdir -p $dir && echo 'package p' >$dir/p.go;
 for dir in targets/{etcd,redis,nats,postgres}/testdata; do mkdir $dir && touch $dir/suite.yaml; done
 echo 'import _ "example.com/miniature/internal/datastore/sqlclient"' >>targets/postgres/p.go
 edit() { for file; do mkdir -p "$(dirname $file)" && echo >>$file; done; }
-echo -e 'package p\nfunc TestANight() {}' >cmd/capsize/internal/quirks/nights_test.go
+echo -e 'package p\nimport "testing"\nfunc TestANight(*testing.T) {}' >cmd/capsize/internal/quirks/nights_test.go
 edit README.md docs/tutorial.md
 git init
 git add .
