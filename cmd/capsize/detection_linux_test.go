@@ -169,7 +169,7 @@ func readHistory(t *testing.T, night string) []nights.Run {
 	return runs
 }
 
-// logWork shows what a search has done, because runs that prove nothing are also cheap.
+// logWork shows what a search has done, because inconclusive runs are also cheap.
 func logWork(t *testing.T, runs []nights.Run, spent time.Duration) {
 	faults := 0
 	verdicts := map[harness.Validity]int{}
