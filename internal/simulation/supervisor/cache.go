@@ -7,9 +7,11 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -49,9 +51,33 @@ func (k cacheKey) cipher() cipher.AEAD {
 	return aead
 }
 
-// lock excludes the other supervisors, and reads the headers that they have added.
-func (c *cache) lock() (unlock func()) {
-	for errors.Is(unix.FcntlFlock(uintptr(c.fd), unix.F_SETLKW, &unix.Flock_t{Type: unix.F_WRLCK}), unix.EINTR) {
+// indexLock is the byte whose lock guards the sequence of the entries. Each key has another byte; see remember.
+const indexLock = 0
+
+// patience limits the wait for a lock. Its holder may belong to another command, which may be starved or suspended, and
+// a run whose processes all sleep for five seconds counts as stuck.
+const patience = time.Second
+
+// lock excludes the other supervisors from a byte, unless that takes too long. The caller unlocks in either case.
+func (c *cache) lock(at int64) (isLocked bool) {
+	for began := time.Now(); time.Since(began) < patience; time.Sleep(time.Millisecond) {
+		if err := c.setLock(at, unix.F_WRLCK); !errors.Is(err, unix.EAGAIN) {
+			return err == nil
+		}
+	}
+	return false
+}
+
+func (c *cache) unlock(at int64) { _ = c.setLock(at, unix.F_UNLCK) }
+
+func (c *cache) setLock(at int64, kind int16) error {
+	return unix.FcntlFlock(uintptr(c.fd), unix.F_SETLK, &unix.Flock_t{Type: kind, Start: at, Len: 1})
+}
+
+// lockIndex takes indexLock, and reads the headers that the other supervisors have added.
+func (c *cache) lockIndex() (isLocked bool) {
+	if !c.lock(indexLock) {
+		return false
 	}
 	if c.entries == nil {
 		c.entries = map[entryID]wire.Range{}
@@ -69,7 +95,7 @@ func (c *cache) lock() (unlock func()) {
 		c.end = start + header.size
 		c.entries[header.id] = wire.Range{Start: start, End: c.end}
 	}
-	return func() { _ = unix.FcntlFlock(uintptr(c.fd), unix.F_SETLK, &unix.Flock_t{Type: unix.F_UNLCK}) }
+	return true
 }
 
 // get decodes an entry into the value that result points to, and reports whether there is one.
@@ -79,7 +105,8 @@ func (c *cache) get(key cacheKey, result any) bool {
 }
 
 func (c *cache) getBytes(key cacheKey) (value []byte, exists bool) {
-	c.lock()()
+	c.lockIndex() // otherwise the entries that are already known must do
+	c.unlock(indexLock)
 	at, exists := c.entries[key.id()]
 	if !exists {
 		return nil, false
@@ -91,12 +118,17 @@ func (c *cache) getBytes(key cacheKey) (value []byte, exists bool) {
 	return value, err == nil
 }
 
-// remember is get, but adds a missing entry after compute has set the result. The other supervisors wait meanwhile, because the nodes of
-// a cluster start together and need the same entries.
+// remember is get, but adds a missing entry after compute has set the result. Other supervisors that need it wait
+// meanwhile, because the nodes of a cluster start together.
 func (c *cache) remember(key cacheKey, result any, compute func()) {
-	unlock := c.lock()
-	defer unlock()
-	if _, exists := c.entries[key.id()]; !exists || !c.get(key, result) {
+	if c.get(key, result) {
+		return
+	}
+	id := key.id()
+	at := indexLock + 1 + int64(binary.BigEndian.Uint32(id[:]))
+	c.lock(at) // without it, the work is only done twice
+	defer c.unlock(at)
+	if !c.get(key, result) {
 		compute()
 		c.put(key, result)
 	}
@@ -113,8 +145,8 @@ func (c *cache) put(key cacheKey, value any) {
 // putBytes adds an entry. Its header is written last, so a supervisor that is killed meanwhile leaves none.
 func (c *cache) putBytes(key cacheKey, value []byte) {
 	sealed := key.cipher().Seal(nil, nil, value, nil)
-	defer c.lock()()
-	if unix.Ftruncate(c.fd, c.end) != nil {
+	defer c.unlock(indexLock)
+	if !c.lockIndex() || unix.Ftruncate(c.fd, c.end) != nil {
 		return
 	}
 	header := entryHeader{key.id(), int64(len(sealed))}

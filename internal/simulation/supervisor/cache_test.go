@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 func TestTheCacheHidesItsValuesAndMissesDamagedOnes(t *testing.T) {
@@ -47,5 +49,28 @@ func TestTheCacheHidesItsValuesAndMissesDamagedOnes(t *testing.T) {
 				t.Fatalf("after damage at byte %d, a new entry gives %q", at, got)
 			}
 		}
+	}
+}
+
+func TestASuspendedCommandDoesNotBlockTheCache(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for several locks")
+	}
+	t.Parallel()
+	file, err := os.Create(filepath.Join(t.TempDir(), "cache"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = file.Close() }()
+	// This kind of lock also excludes the process that holds it.
+	if err := unix.FcntlFlock(file.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}); err != nil {
+		t.Fatal(err)
+	}
+
+	var value string
+	c := &cache{fd: int(file.Fd())}
+	c.remember(keyOf("program"), &value, func() { value = "computed" })
+	if info, err := file.Stat(); value != "computed" || err != nil || info.Size() != 0 {
+		t.Errorf("got %q, or the file was written without its lock (%v)", value, err)
 	}
 }

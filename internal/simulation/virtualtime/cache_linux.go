@@ -24,8 +24,8 @@ const (
 // openCache returns the file behind replay.CacheFD, which the caller closes. For a user without a cache directory, it
 // is in memory, and lasts only for this command.
 func openCache() (*os.File, error) {
-	if base, err := os.UserCacheDir(); err == nil {
-		if file, err := openLastingCache(filepath.Join(base, "capsize", "prepared")); err == nil {
+	if path := lastingCache(); path != "" {
+		if file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err == nil {
 			return file, nil
 		}
 	}
@@ -39,24 +39,20 @@ func openCache() (*os.File, error) {
 
 var memoryCache = sync.OnceValues(func() (int, error) { return unix.MemfdCreate("capsize-cache", unix.MFD_CLOEXEC) })
 
-// cacheName differs for whatever else decides what a simulated program does.
-var cacheName = sync.OnceValue(func() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, BuildID(), depends.Of(nil))))
-})
-
-func openLastingCache(dir string) (*os.File, error) {
-	if BuildID() == "" {
-		return nil, fs.ErrInvalid
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
+// lastingCache returns the path of this build's cache, or "" if it cannot have one.
+var lastingCache = sync.OnceValue(func() string {
+	base, err := os.UserCacheDir()
+	dir, build := filepath.Join(base, "capsize", "prepared"), BuildID()
+	if err != nil || build == "" || os.MkdirAll(dir, 0o700) != nil {
+		return ""
 	}
 	pruneCaches(dir, maxCacheBytes)
 
-	path := filepath.Join(dir, cacheName())
+	// The name differs for whatever else decides what a simulated program does.
+	path := filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, build, depends.Of(nil)))))
 	_ = os.Chtimes(path, time.Time{}, time.Now()) // it may not exist yet
-	return os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
-}
+	return path
+})
 
 // pruneCaches keeps the files that were used last, up to a total size. A run that has one open is not affected.
 func pruneCaches(dir string, limit int64) {

@@ -60,7 +60,7 @@ func disguiseForeign(status *syscall.Stat_t) (modified int64) {
 	case host.Image == nil:
 		status.Uid = 0 // otherwise it would depend on the user who runs capsize
 		status.Gid = 0
-	case !IsUnpacked(status.Mtim.Sec, status.Mtim.Nsec):
+	case !isUnpacked(status.Mtim.Sec, status.Mtim.Nsec):
 		modified = shared.StartDate
 	}
 	if status.Mode&syscall.S_IFMT == syscall.S_IFDIR {
