@@ -20,11 +20,11 @@ import (
 func (t Trigger) supported(cluster Cluster, names []string, optional bool) error {
 	_, inNode := t.inNode()
 	switch {
-	case inNode && optional: // a search cannot know what a user's own target calls its nodes
+	case inNode && optional && len(Trigger{Who: nodeevent.AnyNode}.watched(cluster)) == 0: // whichever node it means
 		return nil
 	case (t.What == "leads" || inNode && t.Who != nodeevent.AnyNode) && !slices.Contains(names, t.Who):
 		return fmt.Errorf("unknown node %q in the trigger %q%s", t.Who, t, prose.ExpectedOneOf(names))
-	case inNode && len(t.watched(cluster)) == 0:
+	case inNode && !optional && len(t.watched(cluster)) == 0:
 		return t.needsServer()
 	}
 	return nil

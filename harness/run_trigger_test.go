@@ -149,3 +149,28 @@ func TestAnOptionalFaultNeedNotComeBefore(t *testing.T) {
 		t.Errorf("%+v, %v", res.Faults, err)
 	}
 }
+
+// plainNode cannot report events, and breakableNode can.
+type (
+	plainNode     struct{ Node }
+	breakableNode struct {
+		plainNode
+		Breakpointer
+	}
+	oneNode struct {
+		Cluster
+		node Node
+	}
+)
+
+func (c oneNode) Nodes() []Node { return []Node{c.node} }
+
+func TestAnOptionalTriggerNeedsAKnownNodeWhereItCouldHappen(t *testing.T) {
+	misspelled := trigger(t, "0s after n9 renames")
+	if err := misspelled.supported(oneNode{node: breakableNode{}}, []string{"n1"}, true); err == nil {
+		t.Error("the unknown node was accepted")
+	}
+	if err := misspelled.supported(oneNode{node: plainNode{}}, []string{"n1"}, true); err != nil {
+		t.Errorf("where no node reports events: %v", err)
+	}
+}
