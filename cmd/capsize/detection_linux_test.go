@@ -69,8 +69,8 @@ func TestDetection(t *testing.T) {
 		return
 	}
 
-	if float64(missed) > (1-needed)*float64(len(mistakes))+0.5 {
-		t.Errorf("no search found %d of %d mistakes", missed, len(mistakes))
+	if searches := len(mistakes) * *seedRanges; float64(missed) > (1-needed)*float64(searches)+0.5 {
+		t.Errorf("%d of %d searches missed their mistake", missed, searches)
 	}
 	control := t.TempDir()
 	subject{target: "raft"}.writePlan(t, control, 1)
@@ -92,7 +92,7 @@ func (b benchmark) command(t *testing.T, dir string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// measure prints a line for each bug of a subject, and returns the number of bugs that no search has found.
+// measure prints a line for each bug of a subject, and returns the number of empty cells in those lines.
 func (b benchmark) measure(t *testing.T, s subject, bugs []hiddenBug) (missed int) {
 	dir := s.prepare(t)
 	// This run builds the server, which is not what the benchmark is about. Its verdict does not matter.
@@ -106,12 +106,11 @@ func (b benchmark) measure(t *testing.T, s subject, bugs []hiddenBug) (missed in
 	}
 	for _, bug := range bugs {
 		var cells strings.Builder
-		isFound := false
 		for _, finds := range searches {
 			if spent, found := finds[bug.name]; found {
-				isFound = true
 				fmt.Fprintf(&cells, "%8.1f", spent.Seconds())
 			} else {
+				missed++
 				fmt.Fprintf(&cells, "%8s", "-")
 			}
 		}
@@ -119,9 +118,6 @@ func (b benchmark) measure(t *testing.T, s subject, bugs []hiddenBug) (missed in
 			cells.WriteString("  held out")
 		}
 		fmt.Printf("%-20s%s\n", bug.name, &cells)
-		if !isFound {
-			missed++
-		}
 	}
 	return missed
 }
