@@ -42,13 +42,13 @@ func TestTheDefaultsFindEachBugAndPassItsFix(t *testing.T) {
 		name     string
 		findings []string
 	}{
-		{"storm", []string{"no recovery under load"}},
 		{"cache", []string{"lost write"}},
 		{"cron", []string{invariant.FindingName("no period is billed twice")}},
 		{"idempotency", []string{"duplicate", invariant.FindingName("no order is created twice")}},
 		{"lock", []string{"lost write"}},
 		{"outbox", []string{invariant.FindingName("every order is shipped")}},
 		{"payments", []string{invariant.FindingName("no order is charged twice")}},
+		{"storm", []string{"no recovery under load"}}, // several times as costly as any other
 		{"timeout", []string{"read depends on tax"}},
 	}
 	for _, a := range testtier.Sweep(applications[:1], applications) {
