@@ -79,6 +79,11 @@ func TestSteeredRunsDistortNoRate(t *testing.T) {
 		t.Errorf("at most %v of the runs are said to fail, but %v do", got.Bound, exposure*failure)
 	}
 
+	chosen, _ := partition(pointers(steered), func(r *Run) bool { return r.Steered })
+	if got := testedIn(steered)[0].Steered; got != len(chosen) {
+		t.Errorf("%d runs are said to be steered, but %d are", got, len(chosen))
+	}
+
 	history := Shorten(append(steered, searchOf("2", 400, exposure, failure)...), "2")
 	night := Judge(State{Name: "2", Finished: true}, history)
 	if len(night.Known) != 1 || night.Exit != 0 {

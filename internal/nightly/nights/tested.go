@@ -17,6 +17,8 @@ type Tested struct {
 	Strikes    int    `json:"strikes"`    // faults that took effect in them
 	// Kinds has for each kind of fault the number of those runs in which it took effect.
 	Kinds map[string]int `json:"kinds"`
+	// Steered counts those of the runs whose seeds were chosen because they avoid a frequent failure.
+	Steered int `json:"steered,omitempty"`
 	// Bound is the fraction of runs with random seeds that fail at most, with 95% confidence.
 	Bound float64 `json:"bound"`
 	// Repeats counts the seeds that were run because they had failed in earlier nights, and Recurred those that failed again.
@@ -34,19 +36,18 @@ func testedIn(tonight []Run) []Tested {
 		recurred, _ := partition(repeats, (*Run).Failed)
 		failed, _ := partition(fresh, (*Run).Failed)
 		t := Tested{Target: target, Failed: len(failed), Repeats: len(repeats), Recurred: len(recurred)}
-		var random stats.Rate
+		randomFailures := 0
 		for _, r := range fresh {
-			if !r.Steered {
-				random.Runs += r.count()
-			}
-			if !r.Steered && r.Failed() {
-				random.Hits++
+			if r.Steered {
+				t.Steered += r.count()
+			} else if r.Failed() {
+				randomFailures++
 			}
 			t.Runs += r.count()
 			t.Operations += r.Operations
 			t.Strikes += r.Strikes
 		}
-		t.Bound = random.UpperBound()
+		t.Bound = stats.Rate{Hits: randomFailures, Runs: t.Runs - t.Steered}.UpperBound()
 		if t.Runs == len(fresh) { // a line that stands for several runs has the faults of only one
 			t.Kinds = countFaults(fresh)
 		}

@@ -323,7 +323,9 @@ func TestEveryReportOfANightSaysWhatWasTested(t *testing.T) {
 	n := nights.Night{
 		Known:  []nights.Failure{{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "lost write"}, Identity: "lost write"}},
 		Groups: []nights.Group{{Target: "db", Anomalies: []string{"lost write"}, Runs: 9, Warning: "orphaned <stream>", ByWarning: true, Passed: 2}},
-		Tested: []nights.Tested{{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Bound: 0.00985, Repeats: 3, Recurred: 1}},
+		Tested: []nights.Tested{
+			{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Steered: 40, Bound: 0.00985, Repeats: 3, Recurred: 1},
+		},
 		Coverage: []nights.Coverage{{
 			Server: "db", Profile: "coverage/db.out", Runs: 300, Blocks: 80, Reached: 20, Functions: 7, Window: time.Hour,
 			Files: []nights.FileCoverage{{File: "wal.go", NeverRan: []string{"wal.repair", "wal.cut"}}},
@@ -338,6 +340,7 @@ func TestEveryReportOfANightSaysWhatWasTested(t *testing.T) {
 
 	common := []string{
 		"45,000", "2,100", "at most 0.99%", "1 of 3 seeds", "so did 2 runs that passed", "20 of 80 blocks", "2 of 7 functions", "no new block",
+		"No rate counts the 40 runs",
 	}
 	for report, own := range map[string]string{
 		text.String(): "go tool cover -html out/coverage/db.out", markdown.String(): "What was tested", page.String(): "wal.repair, wal.cut",

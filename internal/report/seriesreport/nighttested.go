@@ -20,7 +20,7 @@ type testedRow struct {
 	Target, Runs, Operations, Strikes string
 	Kinds                             string // kill 120, pause 31
 	Bound                             string // at most 1.5%; "" if it would say nothing
-	Repeats                           string // a sentence without its period, or ""
+	Chosen                            string // sentences about the seeds that were not random, or ""
 }
 
 func testedRows(tested []nights.Tested) []testedRow {
@@ -37,12 +37,23 @@ func testedRows(tested []nights.Tested) []testedRow {
 			kinds = append(kinds, layout.Clean(kind, 60)+" "+prose.Number(t.Kinds[kind]))
 		}
 		row.Kinds = strings.Join(kinds, ", ")
-		if t.Repeats > 0 {
-			row.Repeats = fmt.Sprintf("%d of %s that failed in earlier nightly runs failed again", t.Recurred, prose.Counted(t.Repeats, "seed"))
-		}
+		row.Chosen = describeChosenSeeds(t)
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+func describeChosenSeeds(t nights.Tested) string {
+	var sentences []string
+	if t.Steered > 0 {
+		sentences = append(sentences, fmt.Sprintf("No rate counts the %s whose seed was chosen to avoid a frequent failure.",
+			prose.Counted(t.Steered, "run")))
+	}
+	if t.Repeats > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d of %s that failed in earlier nightly runs failed again.",
+			t.Recurred, prose.Counted(t.Repeats, "seed")))
+	}
+	return strings.Join(sentences, " ")
 }
 
 // HasBounds reports whether the runs of any target say something about its failure rate.
@@ -109,8 +120,8 @@ func printTested(p *layout.Printer, night nightPage, dir string) {
 		if row.Bound != "" {
 			text += " With 95% confidence, " + row.Bound + " of such runs fail."
 		}
-		if row.Repeats != "" {
-			text += " " + row.Repeats + "."
+		if row.Chosen != "" {
+			text += " " + row.Chosen
 		}
 		p.Paragraph("  ", 4, p.Style.Plain, text)
 	}
@@ -132,8 +143,8 @@ func writeTested(m *layout.Markdown, night nightPage) {
 	m.Table([]string{"target", "runs", "operations", "faults", "failure rate (95% confidence)"}, "--- --: --: --: ---", rows)
 
 	for _, t := range night.Tested {
-		if t.Repeats != "" {
-			m.Block(layout.EscapeMarkdown(t.Target + ": " + t.Repeats + "."))
+		if t.Chosen != "" {
+			m.Block(layout.EscapeMarkdown(t.Target + ": " + t.Chosen))
 		}
 	}
 	for _, c := range night.Coverage {
