@@ -178,6 +178,9 @@ func (b builder) add(n *node, p *history.Pair) {
 	if !isSample && !continuesOutage {
 		return
 	}
+	if b.waitedForHeal(t.latest, next) {
+		next.first = Unserved
+	}
 	next.failed = next.last == Unserved && (continuesOutage || !ChangedNothing(p))
 	next.wait = b.classifyWait(t, p, next)
 	n.record(request{
@@ -200,6 +203,16 @@ func (b builder) add(n *node, p *history.Pair) {
 	if next.end-next.call > b.Patience {
 		n.blockedUntil = max(n.blockedUntil, next.end)
 	}
+}
+
+// waitedForHeal reports whether a request began in an outage and returned after a heal. However soon that was, it does
+// not show that the node served during the fault.
+func (b builder) waitedForHeal(previous *sample, s sample) bool {
+	next, _ := slices.BinarySearch(b.heals, s.call+1)
+	if previous == nil || next == len(b.heals) || b.heals[next] > s.end {
+		return false
+	}
+	return previous.first == Unserved && (previous.last == Unserved || previous.end >= b.heals[next])
 }
 
 // classifyWait decides whether the wait for an operation was [Slow] or [Unserved]. It must see all samples of the track, in order.
