@@ -35,8 +35,9 @@ func (p project) expect(variables string, findings ...string) {
 	}
 }
 
+// Each case takes several CPU minutes. In the system tier, the guide's application stands for them.
 func TestTheDefaultsFindEachBugAndPassItsFix(t *testing.T) {
-	testtier.System(t)
+	testtier.Nightly(t)
 	t.Parallel()
 	applications := []struct {
 		name     string
@@ -48,10 +49,10 @@ func TestTheDefaultsFindEachBugAndPassItsFix(t *testing.T) {
 		{"lock", []string{"lost write"}},
 		{"outbox", []string{invariant.FindingName("every order is shipped")}},
 		{"payments", []string{invariant.FindingName("no order is charged twice")}},
-		{"storm", []string{"no recovery under load"}}, // several times as costly as any other
+		{"storm", []string{"no recovery under load"}},
 		{"timeout", []string{"read depends on tax"}},
 	}
-	for _, a := range testtier.Sweep(applications[:1], applications) {
+	for _, a := range applications {
 		t.Run(a.name, func(t *testing.T) {
 			t.Parallel()
 			p := newGoProject(t, a.name)
