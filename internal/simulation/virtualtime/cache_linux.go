@@ -25,6 +25,8 @@ const (
 // is in memory, and lasts only for this command.
 func openCache() (*os.File, error) {
 	if path := lastingCache(); path != "" {
+		_ = os.Chtimes(path, time.Time{}, time.Now())  // it may not exist yet
+		pruneCaches(filepath.Dir(path), maxCacheBytes) // for each run, because one night can fill the cache
 		if file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err == nil {
 			return file, nil
 		}
@@ -46,12 +48,9 @@ var lastingCache = sync.OnceValue(func() string {
 	if err != nil || build == "" || os.MkdirAll(dir, 0o700) != nil {
 		return ""
 	}
-	pruneCaches(dir, maxCacheBytes)
 
 	// The name differs for whatever else decides what a simulated program does.
-	path := filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, build, depends.Of(nil)))))
-	_ = os.Chtimes(path, time.Time{}, time.Now()) // it may not exist yet
-	return path
+	return filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, build, depends.Of(nil)))))
 })
 
 // pruneCaches keeps the files that were used last, up to a total size. A run that has one open is not affected.
