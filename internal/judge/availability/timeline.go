@@ -208,11 +208,20 @@ func (b builder) add(n *node, p *history.Pair) {
 // waitedForHeal reports whether a request began in an outage and returned after a heal. However soon that was, it does
 // not show that the node served during the fault.
 func (b builder) waitedForHeal(previous *sample, s sample) bool {
-	next, _ := slices.BinarySearch(b.heals, s.call+1)
-	if previous == nil || next == len(b.heals) || b.heals[next] > s.end {
+	heal, exists := b.healAfter(s.call)
+	if previous == nil || !exists || heal > s.end {
 		return false
 	}
-	return previous.first == Unserved && (previous.last == Unserved || previous.end >= b.heals[next])
+	return previous.first == Unserved && (previous.last == Unserved || previous.end >= heal)
+}
+
+// healAfter returns the time of the first heal after t.
+func (b builder) healAfter(t time.Duration) (heal time.Duration, exists bool) {
+	next, _ := slices.BinarySearch(b.heals, t+1)
+	if next == len(b.heals) {
+		return 0, false
+	}
+	return b.heals[next], true
 }
 
 // classifyWait decides whether the wait for an operation was [Slow] or [Unserved]. It must see all samples of the track, in order.
@@ -228,11 +237,10 @@ func (b builder) classifyWait(t *track, p *history.Pair, s sample) State {
 		return Unserved
 	}
 
-	next, _ := slices.BinarySearch(b.heals, p.Call+1)
-	if next == len(b.heals) {
+	heal, exists := b.healAfter(p.Call)
+	if !exists {
 		return Slow
 	}
-	heal := b.heals[next]
 	if p.Return < heal {
 		t.slowUntil = heal
 	}

@@ -324,7 +324,8 @@ func TestEveryReportOfANightSaysWhatWasTested(t *testing.T) {
 		Known:  []nights.Failure{{Fingerprint: nights.Fingerprint{Target: "db", Anomaly: "lost write"}, Identity: "lost write"}},
 		Groups: []nights.Group{{Target: "db", Anomalies: []string{"lost write"}, Runs: 9, Warning: "orphaned <stream>", ByWarning: true, Passed: 2}},
 		Tested: []nights.Tested{
-			{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Steered: 40, Bound: 0.00985, Repeats: 3, Recurred: 1},
+			{Target: "db", Runs: 300, Operations: 45000, Strikes: 2100, Steered: 40,
+				Bound: 0.00985, Repeats: 3, Recurred: 1},
 		},
 		Coverage: []nights.Coverage{{
 			Server: "db", Profile: "coverage/db.out", Runs: 300, Blocks: 80, Reached: 20, Functions: 7, Window: time.Hour,

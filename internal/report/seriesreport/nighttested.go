@@ -46,8 +46,8 @@ func testedRows(tested []nights.Tested) []testedRow {
 func describeChosenSeeds(t nights.Tested) string {
 	var sentences []string
 	if t.Steered > 0 {
-		sentences = append(sentences, fmt.Sprintf("No rate counts the %s whose seed was chosen to avoid a frequent failure.",
-			prose.Counted(t.Steered, "run")))
+		const steered = "No rate counts the %s whose seed was chosen to avoid a frequent failure."
+		sentences = append(sentences, fmt.Sprintf(steered, prose.Counted(t.Steered, "run")))
 	}
 	if t.Repeats > 0 {
 		sentences = append(sentences, fmt.Sprintf("%d of %s that failed in earlier nightly runs failed again.",

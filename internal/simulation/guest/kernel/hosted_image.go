@@ -45,8 +45,8 @@ func foreignModTime(status *syscall.Stat_t) *int64 {
 	return foreignTimes[key]
 }
 
-// isUnpacked reports whether a real modification time is that of a file as the image has it. Only those are whole seconds, apart from the
-// times that a survey has cleared.
+// isUnpacked reports whether a real modification time is that of a file as the image has it. Only those are
+// whole seconds, apart from the times that a survey has cleared.
 func isUnpacked(seconds, nanoseconds int64) bool {
 	return host.Image != nil && seconds != 0 && nanoseconds == 0
 }
