@@ -114,7 +114,7 @@ func (r *Runner) measure(ctx context.Context, run Resolved, out string) (time.Du
 	case info.FailoverTime == 0 && (err != nil || res.Verdict == harness.Invalid), ctx.Err() != nil:
 		return 0, FailedStart{res, err}
 	case res.Verdict == harness.Invalid:
-		fmt.Fprintf(r.Display.Log(), "a node failed while the failover time was measured; see %s\n", res.Dir)
+		fmt.Fprintf(r.Display.Log(), "the run that measured the failover has a violation; see %s\n", res.Dir)
 	case res.Dir != "":
 		r.Display.Warn(os.RemoveAll(res.Dir))
 	}
