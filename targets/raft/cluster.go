@@ -40,6 +40,8 @@ type simulated struct {
 	including sync.WaitGroup
 	life      context.Context // ends with the cluster
 	end       context.CancelFunc
+
+	hasLearners bool // see joinsSetting
 }
 
 // Stop ends the nodes.

@@ -32,16 +32,21 @@ func (o options) identity() identity { return identity(Identity(o.Node, o.joined
 
 // members are the voters of the last configuration in the log.
 func (n *node) members() (all []identity) {
-	future := n.raft.GetConfiguration()
-	if future.Error() != nil {
-		return nil
-	}
-	for _, server := range future.Configuration().Servers {
+	for _, server := range n.servers() {
 		if server.Suffrage == hraft.Voter {
 			all = append(all, identity(server.ID))
 		}
 	}
 	return all
+}
+
+// servers are the members and the learners.
+func (n *node) servers() []hraft.Server {
+	future := n.raft.GetConfiguration()
+	if future.Error() != nil {
+		return nil
+	}
+	return future.Configuration().Servers
 }
 
 // reconfigure removes a node from the members or adds it again, as the leader. Reads are still confirmed by a majority of all nodes,
@@ -59,15 +64,19 @@ func (n *node) reconfigure(ctx context.Context, req request) response {
 	}
 
 	deadline, _ := ctx.Deadline()
-	who, includes := identity(req.Key), req.Op == opInclude
+	who, includes := identity(req.Key), req.Op != opExclude
 	err := n.raft.Barrier(time.Until(deadline)).Error() // then earlier changes are committed
-	for _, m := range n.members() {
-		if err == nil && m.name() == who.name() && (m != who || !includes) {
+	for _, server := range n.servers() {
+		if m := identity(server.ID); err == nil && m.name() == who.name() && (m != who || !includes) {
 			err = n.raft.RemoveServer(hraft.ServerID(m), 0, time.Until(deadline)).Error()
 		}
 	}
 	if err == nil && includes {
-		err = n.raft.AddVoter(hraft.ServerID(who), hraft.ServerAddress(who), 0, time.Until(deadline)).Error()
+		add := n.raft.AddVoter
+		if req.Op == opTeach {
+			add = n.raft.AddNonvoter // a voter keeps its vote
+		}
+		err = add(hraft.ServerID(who), hraft.ServerAddress(who), 0, time.Until(deadline)).Error()
 	}
 	n.reconfiguredAt = n.raft.LastIndex()
 	if err != nil {

@@ -1,9 +1,11 @@
 package raft
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -121,13 +123,32 @@ func (c *simulated) AddMember(ctx context.Context, name string) error {
 	return nil
 }
 
+// teach adds a learner through a client of another node. It returns an error unless the learner has caught up.
+func (c *simulated) teach(ctx context.Context, client *Client, who string) error {
+	before, err := client.status(ctx)
+	if err != nil {
+		return err
+	}
+	learner := c.watchers[slices.Index(c.watchers.names(), identity(who).name())]
+	if s, err := learner.status(ctx); err == nil && s.Leader != "" && s.Last >= before.Commit {
+		return nil
+	}
+	return cmp.Or(client.reconfigure(ctx, opTeach, who), fmt.Errorf("%s has not caught up", who))
+}
+
 // include makes a node a member. It goes on with that until the cluster is stopped.
 func (c *simulated) include(ctx context.Context, name string) {
 	done := make(chan struct{})
 	c.including.Go(func() {
 		defer close(done)
 		add := func(client *Client, ctx context.Context, name string) error {
-			return client.AddVoter(ctx, Identity(name, c.timesJoined(name))) // it may have joined again since the first attempt
+			who := Identity(name, c.timesJoined(name)) // it may have joined again since the first attempt
+			if c.hasLearners {
+				if err := c.teach(ctx, client, who); err != nil {
+					return err
+				}
+			}
+			return client.AddVoter(ctx, who)
 		}
 		_ = Reconfigure(c.life, c.watchers, add, name) // ends only with the cluster
 	})

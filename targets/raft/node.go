@@ -122,7 +122,7 @@ func (n *node) forward(ctx context.Context, to string, req request) response {
 
 // lead serves a request as the leader.
 func (n *node) lead(ctx context.Context, req request) response {
-	if req.Op == opExclude || req.Op == opInclude {
+	if req.Op == opExclude || req.Op == opInclude || req.Op == opTeach {
 		return n.reconfigure(ctx, req)
 	}
 	if !req.isRead() {

@@ -35,7 +35,7 @@ func (t target) Name() string { return t.name }
 func (t target) About() harness.About {
 	about := t.about
 	about.Runtimes = []string{harness.LocalRuntime, harness.VirtualRuntime}
-	about.Settings = settings
+	about.Settings = append(slices.Clone(settings), joinsSetting)
 	about.Client = (*Client)(nil)
 	about.Prototype = prototype
 	about.LabelMessages = newLabeler
@@ -127,7 +127,7 @@ func (t target) simulate(ctx context.Context, env harness.Env) (service, error) 
 			return n.DialContext(ctx, "tcp", n.Name()+simulatedPort)
 		})
 	}
-	c := &simulated{}
+	c := &simulated{hasLearners: env.Tuning[joinsSetting.Name] != ""}
 	c.life, c.end = context.WithCancel(context.Background())
 	runtime, err := virtual.Start(ctx, env, virtual.Spec{
 		SyncTime: simulatedSync,

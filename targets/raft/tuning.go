@@ -29,6 +29,11 @@ var settings = []harness.Setting{
 	{Name: "message", Doc: "maximum number of log entries in one message", Values: []string{"1", "4"}, AnyRuntime: true},
 }
 
+// joinsSetting is no flag, because it changes how a simulated cluster is operated.
+var joinsSetting = harness.Setting{
+	Name: "joins", Doc: "a new member does not vote until it has caught up", Values: []string{"learner"},
+}
+
 func (t *tuning) flags(flags *flag.FlagSet) {
 	flags.DurationVar(&t.election, settings[0].Name, heartbeatTimeout, settings[0].Doc)
 	for i, value := range []*int{&t.snapshots, &t.kept, &t.message} {

@@ -1,6 +1,9 @@
 package raft
 
 import (
+	"bytes"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -181,5 +184,28 @@ func TestAMemberThatJoinedAgainCanBeWiped(t *testing.T) {
 	test := harness.Test{Target: named(t, "raft"), Nodes: 3, Seed: 1, TimeLimit: 30 * time.Second}
 	if r := simulate(t, test, "leave:n3,wipe:n3"); r.Verdict != harness.Valid || len(r.Faults) < 3 { // so one wipe comes after a leave
 		t.Errorf("%s (%s) after %d faults", r.Verdict, r.Reason, len(r.Faults))
+	}
+}
+
+func TestANewMemberCanJoinAsALearner(t *testing.T) {
+	test := harness.Test{Target: named(t, "raft"), Nodes: 3, Seed: 1, TimeLimit: 15 * time.Second}
+	test.Tuning = harness.Tuning{joinsSetting.Name: "learner"}
+	r := simulate(t, test, "leave:n3")
+	if r.Verdict != harness.Valid {
+		t.Errorf("%s (%s)", r.Verdict, r.Reason)
+	}
+
+	var logs []byte
+	for _, node := range []string{"n1", "n2"} {
+		log, err := os.ReadFile(filepath.Join(r.Dir, "nodes", node, "node.log"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		logs = append(logs, log...)
+	}
+	for _, change := range []string{"AddNonvoter", "AddVoter"} {
+		if !bytes.Contains(logs, []byte("command="+change+` server-id="n3+1"`)) {
+			t.Errorf("no leader has logged %s:\n%s", change, logs)
+		}
 	}
 }

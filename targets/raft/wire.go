@@ -36,6 +36,7 @@ const (
 	opStatus       = "status"
 	opExclude      = "exclude" // removes the node in Key from the members
 	opInclude      = "include" // adds the node in Key to the members
+	opTeach        = "teach"   // sends the log to the node in Key, which gets no vote
 )
 
 // request is one call, from a client to a node or from a node to the leader. A write is stored in the replicated log as it
@@ -52,7 +53,7 @@ type request struct {
 	To       int64         `json:",omitempty"`
 	Elements []int64       `json:",omitempty"` // of opPutList; of opPutBalances, an account and a balance in turn
 	Client   uint64        `json:",omitempty"` // of opAcquire and opRelease: the client that holds the lock; also the subscriber
-	Term     uint64        `json:"-"`          // of opInclude and opExclude, as Commit: the status of the cluster when the request was sent
+	Term     uint64        `json:"-"`          // of a change of the members, as Commit: the status when it was sent
 	Commit   uint64        `json:"-"`
 	TTL      time.Duration `json:"-"` // how long the caller will wait
 	Hop      bool          `json:"-"` // forwarded by a node: it is not forwarded again
