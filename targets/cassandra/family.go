@@ -56,6 +56,7 @@ func family() *product.Family {
 			Exclusions:  []harness.Exclusion{clockSkew, powerLoss, processKill},
 			KnownBugs:   knownBugs(),
 			NoSnapshots: true,
+			Startup:     30 * time.Second,
 			Failover:    failover(record.Options{phiThreshold: defaultPhiThreshold}),
 			Recommended: harness.Recommendation{Workload: "set", Rate: 50, OpTimeout: 2 * time.Second},
 		},

@@ -61,7 +61,7 @@ func (s setting) layout() datastore.Layout {
 
 func (s setting) about() harness.About {
 	about := harness.About{
-		Summary: s.summary, Ladder: s.ladder, Weaker: s.weaker, Client: served(client{level: s.level}), Startup: 30 * time.Second,
+		Summary: s.summary, Ladder: s.ladder, Weaker: s.weaker, Client: served(client{level: s.level}),
 		Settings: []harness.Setting{flushSetting}, Overrides: slices.Concat(s.presets, presets, javaPresets),
 		Recommended: harness.Recommendation{
 			Workload: "register-once", Nemesis: "partition:one", Rate: 50, OpTimeout: 2 * time.Second,

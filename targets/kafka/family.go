@@ -43,6 +43,7 @@ func family() *product.Family {
 			KnownBugs:   knownBugs(),
 			Routed:      true,
 			NoSnapshots: true, // a follower fetches the records from the log, which keeps them all
+			Startup:     30 * time.Second,
 			Failover:    failover(record.Options{brokerSession: defaultBrokerSession}),
 			Recommended: harness.Recommendation{Workload: "log", Rate: 50, OpTimeout: 2 * time.Second},
 		},

@@ -71,7 +71,7 @@ func (s setting) layout() datastore.Layout {
 
 func (s setting) about() harness.About {
 	about := harness.About{
-		Summary: s.summary, Promises: s.promises, Ladder: s.ladder, NoRetention: true, Startup: 30 * time.Second,
+		Summary: s.summary, Promises: s.promises, Ladder: s.ladder, NoRetention: true,
 		Settings: settings, Overrides: slices.Concat(s.presets, presets, javaPresets),
 		Recommended: harness.Recommendation{
 			Workload: "log", Nemesis: "partition:leader", Rate: 50, OpTimeout: 2 * time.Second,

@@ -34,6 +34,7 @@ func family() *product.Family {
 			Documented:  map[string]string{consistency.StaleRead: isolationPage, "dirty read": isolationPage},
 			Routed:      true,
 			NoSnapshots: true, // the oplog holds more than a run writes
+			Startup:     10 * time.Second,
 			Failover:    usualElectionTimeout + usualCatchUp,
 			Recommended: harness.Recommendation{Workload: defaultWorkload, Rate: 50, OpTimeout: 2 * time.Second},
 		},

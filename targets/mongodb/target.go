@@ -86,7 +86,6 @@ func Targets() []harness.Target {
 func (s setting) layout() datastore.Layout {
 	about := s.about
 	about.Quorum = !s.hasArbiter
-	about.Startup = 10 * time.Second
 	about.Settings = []harness.Setting{checkpointSetting}
 	about.Overrides = slices.Concat(presets, variables)
 	about.Recommended = harness.Recommendation{

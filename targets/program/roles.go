@@ -165,6 +165,7 @@ func (s *roleSet) About() harness.About {
 
 		own := harness.AboutOf(r.target())
 		about.Failover = max(about.Failover, own.Failover)
+		about.Startup = max(about.Startup, own.Startup)
 		addCapabilities(&about, r.Name, own)
 		about.LabelMessages = combineLabelers(about.LabelMessages, own.LabelMessages)
 

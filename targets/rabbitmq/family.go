@@ -30,6 +30,7 @@ func family() *product.Family {
 			Promises:    []harness.Guarantee{harness.Durable},
 			Source:      quorumQueues,
 			KnownBugs:   knownBugs(),
+			Startup:     30 * time.Second, // while other runs share two cores
 			Failover:    failover(record.Options{tickTime: defaultTickTime}),
 			Recommended: harness.Recommendation{Workload: "unordered-queue", Rate: 50, OpTimeout: 2 * time.Second},
 		},

@@ -39,6 +39,7 @@ func family() *product.Family {
 				harness.Durable, harness.DefiniteErrors, harness.Leases,
 			},
 			Source:      guarantees + " " + lockRecipe,
+			Startup:     5 * time.Second,
 			Documented:  map[string]string{"stale read": guarantees},
 			KnownBugs:   knownBugs(),
 			Failover:    failover(defaultTimeouts),

@@ -36,7 +36,7 @@ func layout(name, summary string, syncReads bool) datastore.Layout {
 	return datastore.Layout{
 		Name: name, Image: image, Nodes: 3, Memory: 512 << 20, Processes: processes, CheckOption: checkOption,
 		Native: true, Virtual: true, Failover: failover, Syntax: syntax(),
-		About: harness.About{Summary: summary, Settings: settings, Overrides: slices.Concat(presets, javaPresets), Startup: 5 * time.Second},
+		About: harness.About{Summary: summary, Settings: settings, Overrides: slices.Concat(presets, javaPresets)},
 		Adjust: func(spec *nodes.Spec) {
 			// These need four-letter words that a user's servers may not allow. Unlike the protocol's probes, they reject a standalone server.
 			spec.Ready = e.ready
@@ -55,11 +55,42 @@ func layout(name, summary string, syncReads bool) datastore.Layout {
 	}
 }
 
+// classArchive has the server's classes in the form that a JVM maps, which makes each start cheaper. It is not on the
+// disk, where faults would damage it.
+const classArchive = "/tmp/zookeeper.jsa"
+
+// jarsFirst reorders the class path of Debian's script. A JVM archives no class that comes after a directory in it.
+const jarsFirst = `[ "$(command -v zkServer.sh)" != /usr/share/zookeeper/bin/zkServer.sh ] ||
+  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -cp /usr/share/java/zookeeper.jar:/etc/zookeeper/conf"
+`
+
+// archiveScript runs an ensemble of one server for a moment. Its JVM writes the archive when it exits.
+const archiveScript = jarsFirst + `set -e
+mkdir /tmp/alone
+echo 1 >/tmp/alone/myid
+printf '%s\n' dataDir=/tmp/alone clientPort=2181 initLimit=5 syncLimit=5 standaloneEnabled=false \
+  admin.enableServer=false server.1=127.0.0.1:2888:3888 >/tmp/alone/zoo.cfg
+export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:ArchiveClassesAtExit=` + classArchive + `"
+zkServer.sh start-foreground /tmp/alone/zoo.cfg >/dev/null 2>&1 &
+sleep 5
+kill $!
+wait
+rm -r /tmp/alone
+`
+
+// startScript names no missing archive, because the JVM would then also do without that of its own classes.
+const startScript = `if [ -f ` + classArchive + ` ]; then
+  ` + jarsFirst + `  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:SharedArchiveFile=` + classArchive + `"
+fi
+exec zkServer.sh start-foreground /data/zoo.cfg
+`
+
 func processes(m nodes.Member) []nodes.Process {
 	variables := javaPresets.Values()
 	variables["ZOO_LOG_DIR"] = "/tmp"
 	return []nodes.Process{{
-		Name: "zookeeper", Command: []string{"zkServer.sh", "start-foreground", "/data/zoo.cfg"},
+		Name: "zookeeper", Command: []string{"sh", "-c", startScript},
+		Initialize: []string{"sh", "-c", archiveScript}, InitializesBare: true,
 		Runs:  []string{"zkServer.sh", "java"},
 		Env:   variables,
 		Files: map[string]string{"/data/zoo.cfg": config(m), "/data/myid": fmt.Sprintln(number(m))},

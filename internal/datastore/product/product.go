@@ -89,6 +89,7 @@ func (f *Family) Complete(about harness.About) harness.About {
 	}
 	about.ManualRecovery = cmp.Or(about.ManualRecovery, f.About.ManualRecovery)
 	about.Failover = cmp.Or(about.Failover, f.About.Failover)
+	about.Startup = cmp.Or(about.Startup, f.About.Startup)
 	about.Routed = about.Routed || f.About.Routed
 	about.NoSnapshots = f.About.NoSnapshots
 	return about

@@ -44,7 +44,14 @@ func (p *process) prepareFiles() error {
 	if request.Image == nil && request.Initializer == nil {
 		return p.writeFiles()
 	}
-	return p.prepare(request)
+	if !p.spec.InitializesBare {
+		return p.prepare(request)
+	}
+	request.Files = nil
+	if err := p.prepare(request); err != nil {
+		return err
+	}
+	return p.writeFiles()
 }
 
 // initializer returns the program whose files all runs can share, or nil.
