@@ -230,6 +230,38 @@ func firstFrameIn(lines []string) string {
 	return ""
 }
 
+// FromOwnFrame leaves out of a stack the frames before the one that has failed: those that only log, and those that
+// have recovered from a panic in order to panic again.
+func FromOwnFrame(lines []string) []string {
+	isFrame := func(line string) bool {
+		return slices.ContainsFunc(frames, func(frame *regexp.Regexp) bool { return frame.MatchString(line) })
+	}
+	first := slices.IndexFunc(lines, func(line string) bool { return isFrame(line) || isPanicCall(line) })
+	if first < 0 {
+		return lines
+	}
+
+	// Go prints the latest panic first, and the other goroutines after an empty line.
+	own := first
+	for i := first; i < len(lines) && strings.TrimSpace(lines[i]) != ""; i++ {
+		if isPanicCall(lines[i]) {
+			own = i
+		}
+	}
+	for own < len(lines) && firstFrameIn(lines[own:own+1]) == "" {
+		own++
+	}
+	if own == len(lines) {
+		return lines
+	}
+	message := slices.DeleteFunc(slices.Clone(lines[:first]), func(line string) bool {
+		return line == "" || strings.HasPrefix(line, "goroutine ") || strings.HasPrefix(line, "[signal ")
+	})
+	return append(message, lines[own:]...)
+}
+
+func isPanicCall(line string) bool { return strings.HasPrefix(line, "panic(") }
+
 var sourceFile = regexp.MustCompile(`([\w-]+\.(?:c|cc|cpp|h|hpp|rs)):\d+`)
 
 func sourceFileIn(line string) string {

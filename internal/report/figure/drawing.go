@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/judge/crash"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/nodelog"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -148,6 +149,9 @@ func StackOf(f harness.Finding, width, most int) string {
 	}
 
 	lines := strings.Split(f.Log, "\n")
+	if nodelog.Marker(lines[0]) != "" {
+		lines = crash.FromOwnFrame(lines)
+	}
 	shown := min(len(lines), most, MaxStack)
 	if from, to := nodelog.FatalTrace(lines); from < to {
 		lines = nodelog.Tail(lines[from:to], to-from)

@@ -20,6 +20,42 @@ func TestACrashIsShownWithItsStack(t *testing.T) {
 	}
 }
 
+func TestACrashIsShownByItsCause(t *testing.T) {
+	const stack = `panic: runtime error: invalid memory address [recovered]
+	panic: the job has failed
+[signal SIGSEGV: segmentation violation]
+
+goroutine 9 [running]:
+go.uber.org/zap.(*Logger).Panic(0xc0)
+	/zap/logger.go:1
+example.com/db/jobs.(*Queue).run.func1()
+	/db/jobs.go:2
+panic({0x1, 0x2})
+	/go/panic.go:3
+runtime.sigpanic()
+	/go/signal.go:4
+example.com/db/members.(*Set).Promote(0x0)
+	/db/members.go:5`
+	const rejected = `{"level":"error","msg":"change rejected","error":"too many learners"}` + "\n"
+	crash := harness.Finding{Guarantee: harness.StaysUp, Crash: "panic", Log: stack}
+	want := "panic: runtime error: invalid memory address [recovered]\n  panic: the job has failed\n" +
+		"example.com/db/members.(*Set).Promote(0x0)\n  /db/members.go:5\n"
+	if got := StackOf(crash, 80, MaxStack); got != want {
+		t.Errorf("it is shown as\n%s", got)
+	}
+
+	for before, want := range map[string]string{
+		rejected + "FATAL the job has failed\n":         "n2 had just logged: change rejected: too many learners",
+		rejected + strings.Repeat("INFO served\n", 100): "",
+	} {
+		in := Input{Logs: map[string][]byte{"n1": []byte("ERROR no leader\n"), "n2": []byte(before + stack)}}
+		in.Events = []harness.Event{{Kind: harness.NodeCrashed, Node: "n2", Log: stack}}
+		if got := LastError(in, crash); got != want {
+			t.Errorf("the last error is %q, want %q", got, want)
+		}
+	}
+}
+
 func TestAnExitIsShownWithTheLastLinesOfItsLog(t *testing.T) {
 	exit := harness.Finding{Guarantee: harness.StaysUp, Log: strings.Repeat("loading\n", 9) + "bad file format"}
 	if text := Draw(exit, harness.Results{}, nil, 80, 2, layout.Style{}); text != "loading\nbad file format\n" {

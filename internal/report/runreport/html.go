@@ -43,6 +43,7 @@ type Page struct {
 	Mark          float64 // where it is on the time axis, in percent; 0 if it is not
 	Cycle         []figure.CycleRow
 	Stack         string // of a crash
+	LastError     string // before that crash
 	Changes       []Change
 	Steps         []stepRow
 	Invariants    []invariantRow
@@ -131,6 +132,7 @@ func PageOf(in figure.Input) Page {
 		if figure.IsOwnFailure(r.Findings[0]) {
 			p.Stack = figure.DrawOwnFailure(r.Findings[0], r.Faults, 120, figure.MaxStack)
 		}
+		p.LastError = figure.LastError(in, r.Findings[0])
 		p.KnownBugs = knownBugsOf(r)
 		p.InvariantsFirst = figure.InvariantOf(r.Findings[0], r) != nil
 	}

@@ -192,6 +192,12 @@ func (p *printer) counterexample(in figure.Input) {
 		p.Line("")
 	}
 	p.changes(p.changed)
+	if text := figure.LastError(in, f); text != "" {
+		for _, line := range wrapWithin(text, p.Width-4, maxQuoteLines) {
+			p.Line("  " + line)
+		}
+		p.Line("")
+	}
 	if len(f.Ops) == 0 || !p.noTimeline && !stepsShowProof(r) {
 		p.drawing(f, r, figure.LeadershipsOf(in.Events, in.Info.Roles))
 	}
