@@ -20,6 +20,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/repro"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/debug/shrink"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/host/store"
@@ -44,7 +45,13 @@ func (a *app) shrinkCommand() *cobra.Command {
 		Long: `shrink repeats a run with fewer faults, nodes, clients and keys, and with a
 shorter time limit. A reduction is kept if the smaller plan reproduces the
 violation about as often as before. Each candidate plan is run repeatedly until
-a statistical test accepts or rejects it.
+a statistical test accepts or rejects it. The nodes, regions and tuning stay as
+they are if your flags or your plan have set them.
+
+Only the same bug counts: a crash with the same message and place, or an anomaly
+with the same name and a proof of the same shape. A stale read of an old value
+differs from one of no value, and a passing one from one that lasts until the
+final reads. One run of each other violation is saved in others/.
 
 The search begins with the faults that were injected up to the failure. For an
 application, it reduces only the faults, and tries each candidate three times.
@@ -106,6 +113,7 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 	if err := v.LookFor(wanted); err != nil {
 		return err
 	}
+	v.Narrow()
 	defer a.repeater.Pin(ctx, v.Results.Dir, v.Plan)()
 
 	// The server is built first, so that the build does not use up the budget.
@@ -139,10 +147,16 @@ func (a *app) shrink(ctx context.Context, ref, dir, wanted string, budget time.D
 		MinClients:      workload.MinClients,
 		NeedsNoFault:    explanation != nil && explanation.NeedsNoFault() && explanation.Violation.Finding.Name == v.Want.Anomaly,
 		StopsAtOneFault: info.Runtime != harness.VirtualRuntime || info.Servers().AreSupervised(),
-		Violation:       v.Want.String(),
-		Reproduces:      func(res harness.Results) bool { return slices.Contains(repro.Violations(res), v.Want) },
-		Dir:             dir,
-		Deadline:        deadline,
+		Violation:       v.Shape.Name(v.Want.String()),
+		Reproduces:      func(res harness.Results) bool { return v.IndexIn(res) >= 0 },
+		Other: func(res harness.Results) string {
+			if res.Verdict != v.Results.Verdict || len(res.Findings) == 0 { // an allowed anomaly is no news
+				return ""
+			}
+			return shape.In(res).Of(res.Findings[0]).Name(res.Findings[0].Name)
+		},
+		Dir:      dir,
+		Deadline: deadline,
 		NthRun: func(p plans.Plan, n int) plans.Plan {
 			series, err := a.runner.Series(p)
 			if err != nil {
@@ -207,6 +221,7 @@ type shrinkOutcome struct {
 
 // present completes the run directory of the smallest plan, prints a summary and sets the exit code.
 func (o shrinkOutcome) present(ctx context.Context) error {
+	defer o.printOthers(ctx, o.app.Stdout)
 	switch {
 	case ctx.Err() != nil:
 		o.app.exit = ExitInterrupted
@@ -228,6 +243,25 @@ func (o shrinkOutcome) present(ctx context.Context) error {
 	}
 	o.printSummary(o.app.Stdout)
 	return nil
+}
+
+// printOthers lists the different violations, each with a run of its own.
+func (o shrinkOutcome) printOthers(ctx context.Context, w io.Writer) {
+	if len(o.Others) > 0 {
+		original := layout.Printable(o.original.Shape.Name(o.original.Anomaly()))
+		text := "these were kept apart, because they differ from the " + original + ":"
+		fmt.Fprintln(w, console.Hanging("! ", text, console.Width(w)))
+	}
+	for _, other := range o.Others {
+		text := layout.Printable(other.Name) + ", in " + prose.Counted(other.Runs, "run")
+		fmt.Fprintln(w, console.Hanging("  ", text, console.Width(w)))
+		fmt.Fprintln(w, "    "+other.RunDir)
+
+		// The commands in the reports name the run directory, which has moved.
+		if res, err := o.app.records.ResultsOf(context.WithoutCancel(ctx), store.Folder{Dir: other.RunDir}); err == nil {
+			o.app.Warn(runreport.Write(res))
+		}
+	}
 }
 
 // printBudget says how long the rest of an unfinished search takes. Without a run to judge by, it assumes that of the original.
@@ -261,7 +295,7 @@ func (o *shrinkOutcome) save(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	i := slices.Index(repro.Violations(res), o.original.Want)
+	i := o.original.IndexIn(res)
 	counterexample, _ := records.WitnessOf(recorded.History, res.Findings[i:i+1])
 
 	// An interrupted search still saves its result.

@@ -22,7 +22,9 @@ import (
 
 const whyHelp = `why finds the cause of the violation in a run's headline. It says what had
 changed in each service, from which moment the violation is likely, and which
-faults and messages it needs. It prints each answer as soon as it has it.
+faults and messages it needs. It prints each answer as soon as it has it. The
+first look takes one replay for each fault, and later answers refine it.
+Replays with another violation, or a proof of another shape, do not count.
 
 If the run was not simulated, why first searches for the same violation in
 simulation. It then replays that run with and without each fault, and withholds
@@ -171,6 +173,6 @@ func printNeededBudget(w io.Writer, e *why.Explanation, again cmdline.Command, r
 	if request.Violation != "" {
 		again = again.With("violation", request.Violation)
 	}
-	fmt.Fprintf(w, "  needs     about %s for %s:\n", plans.Short(needed), prose.Counted(replays, "replay"))
-	fmt.Fprintf(w, "            %s\n", again.With("budget", plans.Short(needed)).Typed())
+	fmt.Fprintf(w, "  needs      about %s for %s:\n", plans.Short(needed), prose.Counted(replays, "replay"))
+	fmt.Fprintf(w, "             %s\n", again.With("budget", plans.Short(needed)).Typed())
 }

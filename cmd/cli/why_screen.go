@@ -28,7 +28,7 @@ type whyScreen struct {
 }
 
 // whyLabelWidth is the width of the first column of an explanation.
-const whyLabelWidth = 12
+const whyLabelWidth = 13
 
 func whyLead(label string) string { return fmt.Sprintf("  %-*s ", whyLabelWidth-3, label) }
 
@@ -88,7 +88,7 @@ func (s *whyScreen) conclusions(e *why.Explanation, about why.Topic) {
 
 // ending prints what an unfinished search has found so far, and what to do next.
 func (s *whyScreen) ending(e *why.Explanation, run repro.SimulatedRun) {
-	for _, about := range []why.Topic{why.AboutMoment, why.AboutFaults, why.AboutMessages} {
+	for _, about := range why.Topics {
 		s.conclusions(e, about)
 	}
 	switch {

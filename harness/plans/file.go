@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -52,6 +53,9 @@ func Read(path string) (Plan, error) {
 	p.File, p.Schedule = path, nemesis.AsWritten(p.Schedule)
 	if slices.Contains(p.Compose, path) && err == nil {
 		p.Snapshot.Add(path, text)
+	}
+	if filepath.Base(path) == store.ReproFile { // it has these keys, whoever chose their values
+		maps.DeleteFunc(p.Given, func(key string, _ bool) bool { return slices.Contains(clusterKeys, key) })
 	}
 	return p.withStoredSecrets(), err
 }
@@ -113,6 +117,7 @@ func (c Parts) Record(p Plan, res harness.Results) error {
 
 // Save writes the plan of a run to its folder, below a comment of some lines.
 func (p Plan) Save(folder store.Folder, comment string) error {
+	p.Keep = p.keptKeys()
 	p = p.pinnedTo(folder).asStored()
 	head := "# " + strings.ReplaceAll(comment, "\n", "\n# ") + "\n"
 	return folder.WriteFile(store.ReproFile, append([]byte(head), p.storedText()...))

@@ -85,7 +85,7 @@ func (p Plan) withNodesInRole() Plan {
 func (p Plan) smallerRoles() []Smaller {
 	var all []Smaller
 	for i, role := range p.Roles {
-		if role.Speaks() {
+		if role.Speaks() || p.keeps("roles") {
 			continue
 		}
 		for _, n := range fewer(role.Plan.Nodes, p.fewestNodesOfRole(i)) {
@@ -117,7 +117,7 @@ func (p Plan) fewestNodesOfRole(i int) int {
 
 // fewestNodes returns the smallest value that is worth trying for Plan.Nodes.
 func (p Plan) fewestNodes() int {
-	if p.IsCompose() {
+	if p.IsCompose() || p.keeps("nodes") || p.keeps("roles") || p.keeps("regions") {
 		return p.Nodes
 	}
 	i := slices.IndexFunc(p.Roles, Role.Speaks)

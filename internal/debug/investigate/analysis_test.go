@@ -118,6 +118,24 @@ func TestFindsTheNeededFaults(t *testing.T) {
 	}
 }
 
+func TestTheFirstAnswerTakesOneReplayForEachFault(t *testing.T) {
+	const faults = 4
+	for at, wantReplays := range map[time.Duration]int{violationAt: faults + 1, 11 * time.Second: faults} {
+		a := model{faults: faults, chance: ifFaults(1, 1)}.analysis(2)
+		a.Violation.At = at
+		ctx, cancel := context.WithCancel(t.Context())
+		a.onAnswer = func(why.Topic, why.Explanation) { cancel() }
+		if err := a.run(ctx); !errors.Is(err, context.Canceled) || a.lab.replays != wantReplays {
+			t.Errorf("the first answer took %d replays, want %d: %v", a.lab.replays, wantReplays, err)
+		}
+
+		got := a.Conclusions(why.AboutFirstLook)
+		if len(got) != 2 || got[0].Time != "2.000 s" || got[0].Text != "without partition:one on n1, no crash" {
+			t.Errorf("it is %+v", got)
+		}
+	}
+}
+
 func TestNeedsNoFault(t *testing.T) {
 	// A rare one is missed by the first small sample with some of the seeds.
 	for seed := range uint64(20) {
@@ -420,8 +438,8 @@ func unlessOmitted(fault int) func(replay.Order) float64 {
 
 func TestEachAnswerIsToldBeforeTheNextSearch(t *testing.T) {
 	for isApplication, want := range map[bool][]why.Topic{
-		false: {why.AboutMoment, why.AboutFaults, why.AboutMessages},
-		true:  {why.AboutMoment, why.AboutFaults},
+		false: {why.AboutFirstLook, why.AboutMoment, why.AboutFaults, why.AboutMessages},
+		true:  {why.AboutFirstLook, why.AboutMoment, why.AboutFaults},
 	} {
 		a := model{faults: 1, chance: unlessOmitted(0)}.analysis(2)
 		if isApplication {

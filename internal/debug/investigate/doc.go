@@ -8,8 +8,8 @@
 //
 //   - violation.go chooses the violation, by default that of the headline. That needs no replay.
 //   - horizon.go decides how early the experiments can end.
+//   - faults.go omits one fault at a time, first in one replay each, or for a failed recovery all but the last.
 //   - moment.go bisects over time for the moment from which the futures fail.
-//   - faults.go omits one fault at a time, or for a failed recovery all but the last.
 //   - messages.go withholds each connection's messages, and bisects over those of a connection that matters.
 //   - diagram.go selects what the run's page draws.
 //

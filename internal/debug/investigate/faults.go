@@ -32,6 +32,33 @@ func (a *analysis) tryWithoutFaults(ctx context.Context, n int) error {
 	}
 }
 
+// lookAtFaults replays the run once without each fault, in the order of [analysis.findNeededFaults], which can then
+// reuse those replays.
+func (a *analysis) lookAtFaults(ctx context.Context) error {
+	without := experiment{omit: a.omittedFrom(a.end()), ownFirst: true}
+	if a.Horizon.LoadEnd == 0 {
+		without.horizon = wholeRun(a.recorded)
+	}
+	for _, s := range slices.Backward(injectedBefore(a.recorded.History.Strikes, a.Violation.At+1)) {
+		f := why.Fault{ID: s.ID, Name: faultName(s), Began: s.Began}
+		kept := a.withoutSkipped(without.omit, s.Began)
+		without.from, without.omit = s.Began, kept.With(s.ID)
+
+		var err error
+		if s.Began >= a.end() { // the shortened run has failed without it
+			f.Without = stats.Rate{Hits: 1, Runs: 1}
+		} else if f.Without, err = a.lab.sample(ctx, 1, without); err != nil {
+			return err
+		}
+		f.Need = why.NotNeeded
+		if f.Without.Hits == 0 {
+			f.Need, without.omit = why.Unclear, kept
+		}
+		a.FirstLook = slices.Insert(a.FirstLook, 0, f)
+	}
+	return nil
+}
+
 // findNeededFaults omits one fault after another, beginning with the last. A fault that is not needed stays omitted, so that of two faults
 // that each suffice, the earlier one is found to be a cause.
 func (a *analysis) findNeededFaults(ctx context.Context) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 )
 
@@ -39,10 +40,16 @@ func wholeRun(rec harness.Recorded) why.Horizon {
 	return why.Horizon{LoadEnd: max(rec.Info.TimeLimit, rec.Info.LoadEnd.Truncate(time.Second), rec.Info.ExtendedUntil), FinalReads: true}
 }
 
+// isDuringLoad reports whether the violation was complete before the final reads.
+func (a *analysis) isDuringLoad() bool {
+	// A panic of an in-process node ends the run before the end of the load is recorded.
+	return a.Violation.At < cmp.Or(a.recorded.Info.LastLoadTime(), a.recorded.Info.TimeLimit)
+}
+
 // findHorizon finds out how early the experiments can end. A shorter replay is cheaper, and cannot fail because of a later fault.
 func (a *analysis) findHorizon(ctx context.Context) error {
-	// A panic of an in-process node ends the run before the end of the load is recorded.
-	if a.Violation.At < cmp.Or(a.recorded.Info.LastLoadTime(), a.recorded.Info.TimeLimit) {
+	isLasting := a.Violation.Shapes[a.Violation.Finding.Name].Duration == shape.Lasting // only final reads show that
+	if a.isDuringLoad() && !isLasting {
 		if ok, err := a.tryHorizon(ctx, horizonAfter(a.recorded, a.Violation.At)); ok || err != nil {
 			return err
 		}
@@ -63,6 +70,14 @@ func (a *analysis) findHorizon(ctx context.Context) error {
 		}
 	}
 
+	if a.Horizon.LoadEnd == 0 && isLasting {
+		// The experiments have no fault after the violation. So only a later one has made the damage last.
+		for name, s := range a.Violation.Shapes {
+			s.Duration = ""
+			a.Violation.Shapes[name] = s
+		}
+		return a.findHorizon(ctx)
+	}
 	if a.Horizon.LoadEnd == 0 {
 		return errors.New("the violation does not recur in a replay that has the same history")
 	}

@@ -59,6 +59,17 @@ func (l *lab) seriesOf(e experiment) *series {
 	return l.series[e]
 }
 
+// others counts the replays of all experiments that had another violation, by its name.
+func (l *lab) others() map[string]int {
+	counts := map[string]int{}
+	for _, s := range l.series {
+		for name, count := range s.others {
+			counts[name] += count
+		}
+	}
+	return counts
+}
+
 // order returns the order for one replay of an experiment. The first has the index 0.
 func (l *lab) order(e experiment, index int) replay.Order {
 	if !e.ownFirst {

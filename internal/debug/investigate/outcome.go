@@ -1,16 +1,14 @@
 package investigate
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/debug/why"
-	"github.com/capsize-dev/capsize/internal/text/nodelog"
 )
 
 // outcome is the result of one replay.
@@ -23,11 +21,16 @@ type outcome struct {
 
 // outcomeOf classifies the results of a replay.
 func outcomeOf(res harness.Results, v why.Violation, finalReads bool) outcome {
-	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return isSame(f, v) }) {
+	shapes := shape.In(res)
+	if slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return isSame(f, shapes, v) }) {
 		return outcome{failed: true}
 	}
 	if found := violationsOf(res); len(found) > 0 && (res.Verdict == harness.Invalid || !v.Finding.Promised && !v.Finding.Required) {
-		return outcome{other: found[0].Name}
+		name := found[0].Name
+		if _, isNamesake := v.Shapes[name]; isNamesake {
+			name = shapes.Of(found[0]).Name(name)
+		}
+		return outcome{other: name}
 	}
 	return outcome{noVerdict: res.MayHide(v.Finding, finalReads)}
 }
@@ -43,26 +46,7 @@ func isSilenced(h history.History, v why.Violation, since time.Duration) bool {
 	})
 }
 
-// isSame reports whether a finding counts as a violation. All crashes have one name, so they are told apart by what the node logged.
-func isSame(f harness.Finding, v why.Violation) bool {
-	if f.Name != v.Finding.Name {
-		return slices.Contains(v.Aliases, f.Name)
-	}
-	return f.Guarantee != harness.StaysUp || failureIn(f.Log) == failureIn(v.Finding.Log)
-}
-
-// number matches the parts of a log line that differ between runs, such as times, indexes and addresses.
-var number = regexp.MustCompile(`(0x)?[[:xdigit:]]*[[:digit:]][[:xdigit:]]*`)
-
-// failureIn returns the beginning of the line in which a log reports a panic or a failed assertion, without its numbers. It returns "" if
-// there is no such line.
-func failureIn(log string) string {
-	const significant = 80
-	for line := range strings.Lines(log) {
-		if nodelog.Marker(line) != "" {
-			text := number.ReplaceAllString(line, "")
-			return text[:min(len(text), significant)]
-		}
-	}
-	return ""
+// isSame reports whether a finding of a run counts as a violation.
+func isSame(f harness.Finding, shapes shape.Run, v why.Violation) bool {
+	return (f.Name == v.Finding.Name || slices.Contains(v.Aliases, f.Name)) && shapes.Has(f, v.Shapes[f.Name])
 }

@@ -7,18 +7,21 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/stats"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/debug/why"
+	crashes "github.com/capsize-dev/capsize/internal/judge/crash"
 )
 
 func TestWhatCountsAsTheSameViolation(t *testing.T) {
 	crash := func(log string) harness.Finding {
-		return harness.Finding{Name: "crash", Guarantee: harness.StaysUp, Promised: true, Log: log}
+		return harness.Finding{Name: "crash", Promised: true, Crash: crashes.Describe(log, "")}
 	}
 	anomaly := func(name string) harness.Finding { return harness.Finding{Name: name, Check: "set", Promised: true} }
 	invalid := func(f harness.Finding) harness.Results {
 		return harness.Results{Verdict: harness.Invalid, Findings: []harness.Finding{f}}
 	}
 	panicked := why.Violation{Finding: crash("panic: tocommit(104) is out of range [lastIndex(55)]\ngoroutine 7")}
+	panicked.Shapes = map[string]shape.Shape{"crash": {Crash: panicked.Finding.Crash}}
 	stale := why.Violation{Finding: anomaly("stale read"), Aliases: []string{"lost write"}}
 	undecided := harness.Results{Checks: []record.Check{{Name: "set", Verdict: harness.Unknown}}}
 
@@ -29,7 +32,7 @@ func TestWhatCountsAsTheSameViolation(t *testing.T) {
 		want       outcome
 	}{
 		"other numbers":       {invalid(crash("panic: tocommit(9) is out of range [lastIndex(3)]\ngoroutine 12")), panicked, false, outcome{failed: true}},
-		"another panic":       {invalid(crash("panic: nil map")), panicked, false, outcome{other: "crash"}},
+		"another panic":       {invalid(crash("panic: nil")), panicked, false, outcome{other: "crash (panic: nil)"}},
 		"an alias":            {invalid(anomaly("lost write")), stale, false, outcome{failed: true}},
 		"another anomaly":     {invalid(anomaly("duplicate")), stale, false, outcome{other: "duplicate"}},
 		"undecided":           {undecided, stale, true, outcome{noVerdict: true}},

@@ -11,6 +11,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 )
 
@@ -37,9 +38,12 @@ func (s *session) chosenViolation(ctx context.Context) (v why.Violation, ok bool
 	v.Finding = res.Findings[slices.IndexFunc(res.Findings, isWanted)]
 	v.At = max(cmp.Or(v.Finding.At, s.stored.History.Duration()), 0)
 	v.Faults = len(injectedBefore(s.stored.History.Strikes, v.At+1))
+	shapes := shape.In(res)
+	v.Shapes = map[string]shape.Shape{v.Finding.Name: shapes.Of(v.Finding)}
 	for _, f := range res.Findings {
-		if isWanted(f) && f.Name != v.Finding.Name && len(f.Ops) > 0 && len(v.Finding.Ops) > 0 && !slices.Contains(v.Aliases, f.Name) {
+		if _, isKnown := v.Shapes[f.Name]; !isKnown && isWanted(f) && len(f.Ops) > 0 && len(v.Finding.Ops) > 0 {
 			v.Aliases = append(v.Aliases, f.Name)
+			v.Shapes[f.Name] = shapes.Of(f)
 		}
 	}
 	v.Finding.Wrong = nil

@@ -51,6 +51,7 @@ func (s *session) why(ctx context.Context, o WhyOptions) (*why.Explanation, erro
 
 	a.Incomplete = err != nil
 	a.Replays = a.lab.replays
+	a.Others = a.lab.others()
 	a.Points = a.points()
 	a.Diagram = a.diagram()
 	return &a.Explanation, s.save(&a.Explanation)
@@ -112,10 +113,14 @@ func (a *analysis) stages() []stage {
 	}
 
 	stages := []stage{
+		{"omitting each fault once", a.lookAtFaults, why.AboutFirstLook},
 		{"shortening the run", a.findHorizon, ""},
 		{"replaying without faults", func(ctx context.Context) error { return a.tryWithoutFaults(ctx, 2) }, ""},
 		{"finding the decisive moment", a.findMoment, why.AboutMoment},
 		{"omitting faults", a.findNeededFaults, why.AboutFaults},
+	}
+	if a.isDuringLoad() { // then one short replay usually makes all others shorter
+		stages[0], stages[1] = stages[1], stages[0]
 	}
 	if isRecovery || a.recorded.Info.Application != nil {
 		return stages

@@ -178,7 +178,7 @@ func (r *repetition) next() (pool.Job, bool) {
 }
 
 func (r *repetition) done(e pool.Result) {
-	e.Results = r.withNamesakesApart(e.Results)
+	e.Results = r.WithNamesakesApart(e.Results)
 	// Without a recorded run, at most the name of the violation is known. The first match supplies the rest.
 	for _, found := range Violations(e.Results) {
 		if r.Want == (nights.Fingerprint{}) || r.Want == (nights.Fingerprint{Anomaly: found.Anomaly}) {

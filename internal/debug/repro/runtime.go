@@ -57,6 +57,7 @@ func (rp *Repeater) FindInSimulation(ctx context.Context, w io.Writer, ref strin
 // searchSimulation makes the repetition look for one simulated run with the violation of a real one.
 func (r *repetition) searchSimulation() {
 	r.isSearch = true
+	r.Narrow()
 	r.otherSeeds = true
 	r.UntilFail = true
 	if !r.HasRuns {

@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/plans"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/nightly/nights"
 	"github.com/capsize-dev/capsize/internal/series/console"
@@ -37,17 +39,39 @@ type KnownViolation struct {
 	Results harness.Results
 	// Identity, unless it is "", narrows Want to one crash.
 	Identity nights.Identity
+	// Shape narrows Want to one bug. See [KnownViolation.Narrow].
+	Shape shape.Shape
 }
 
-// withNamesakesApart renames the findings of a run that have the name of the violation but not its identity, so that they count as others.
-func (s KnownViolation) withNamesakesApart(res harness.Results) harness.Results {
-	res.Findings = slice.Map(res.Findings, func(f harness.Finding) harness.Finding {
-		if s.Identity != "" && f.Name == s.Want.Anomaly && !s.Identity.Describes(f) {
+// Narrow makes only findings with the shape of the recorded one count as the violation. The test of a fix does not call
+// it, because any violation with that name refutes the fix.
+func (s *KnownViolation) Narrow() {
+	if len(s.Results.Findings) > 0 {
+		s.Shape = shape.In(s.Results).Of(s.Results.Findings[0])
+	}
+}
+
+// WithNamesakesApart renames the findings of a run that have only the name of the violation, so that they count as
+// others.
+func (s KnownViolation) WithNamesakesApart(res harness.Results) harness.Results {
+	shapes := sync.OnceValue(func() shape.Run { return shape.In(res) })
+	renamed := res
+	renamed.Findings = slice.Map(res.Findings, func(f harness.Finding) harness.Finding {
+		switch {
+		case f.Name != s.Want.Anomaly:
+		case s.Identity != "" && !s.Identity.Describes(f):
 			f.Name = "another " + f.Name
+		case s.Identity == "" && s.Shape != (shape.Shape{}) && !shapes().Has(f, s.Shape):
+			f.Name = "another " + shapes().Of(f).Name(f.Name)
 		}
 		return f
 	})
-	return res
+	return renamed
+}
+
+// IndexIn returns which finding of a run is the violation, or -1.
+func (s KnownViolation) IndexIn(res harness.Results) int {
+	return slices.Index(Violations(s.WithNamesakesApart(res)), s.Want)
 }
 
 // Anomaly names the violation.

@@ -23,6 +23,7 @@ const (
 	logFile   = "tries.jsonl" // one attempt per line
 	runsDir   = "runs"        // the best run of each plan, until the search is complete
 	resultDir = "run"         // the best run of the smallest plan
+	othersDir = "others"      // the first run of each other violation
 )
 
 // attempt is the outcome of one run.
@@ -32,8 +33,17 @@ type attempt struct {
 	Hit  bool   `json:"hit,omitempty"` // the run reproduced the violation
 	Run  string `json:"run,omitempty"` // for a hit, the name of the run directory
 	Ops  int    `json:"ops,omitempty"` // for a hit, the length of the history
+	// Other names a different violation that the run has. Run is then set too.
+	Other string `json:"other,omitempty"`
 	// Sites holds, for a hit, the call sites that the seed selected and the faults hit, by the ID of the fault.
 	Sites map[int][]string `json:"sites,omitempty"`
+}
+
+// Other is a violation that differs from the one to preserve.
+type Other struct {
+	Name   string
+	Runs   int
+	RunDir string // the first of them
 }
 
 // attemptLog records every attempt, both in memory and in logFile.
@@ -41,6 +51,7 @@ type attemptLog struct {
 	dir       string
 	violation string
 	attempts  map[string][]attempt // by key, in order of completion
+	others    []Other
 }
 
 // openLog creates the output directory if necessary, and returns its log with the number of attempts already in it.
@@ -55,9 +66,23 @@ func openLog(dir, violation string) (*attemptLog, int, error) {
 
 	l := &attemptLog{dir: dir, violation: violation, attempts: map[string][]attempt{}}
 	for _, a := range earlier {
-		l.attempts[a.Plan] = append(l.attempts[a.Plan], a)
+		l.remember(a)
 	}
 	return l, len(earlier), nil
+}
+
+// remember reports whether an attempt is the first with its other violation.
+func (l *attemptLog) remember(a attempt) (isNewOther bool) {
+	l.attempts[a.Plan] = append(l.attempts[a.Plan], a)
+	if a.Other == "" {
+		return false
+	}
+	if i := slices.IndexFunc(l.others, func(o Other) bool { return o.Name == a.Other }); i >= 0 {
+		l.others[i].Runs++
+		return false
+	}
+	l.others = append(l.others, Other{Name: a.Other, Runs: 1, RunDir: filepath.Join(l.dir, othersDir, a.Run)})
+	return true
 }
 
 // key identifies the combination of a plan and the violation.
@@ -66,12 +91,15 @@ func (l *attemptLog) key(p plans.Plan) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// add logs a run of the plan with the given key. To save disk space, it keeps only the plan's best run directory.
-func (l *attemptLog) add(key string, r pool.Result, hit bool) error {
-	a := attempt{Plan: key, Seed: *r.Plan.Seed, Hit: hit}
+// add logs a run of the plan with the given key. To save disk space, it keeps only the plan's best run directory, and
+// the first of each other violation.
+func (l *attemptLog) add(key string, r pool.Result, hit bool, other string) error {
+	a := attempt{Plan: key, Seed: *r.Plan.Seed, Hit: hit, Other: other}
 	obsolete := r.Dir
-	if hit {
+	if hit || other != "" {
 		a.Run = filepath.Base(r.Dir)
+	}
+	if hit {
 		a.Ops = r.Results.Ops.Total
 		a.Sites = hitSites(r.Results)
 		previous, ok := bestHit(l.onDisk(key))
@@ -82,7 +110,12 @@ func (l *attemptLog) add(key string, r pool.Result, hit bool) error {
 		}
 	}
 
-	l.attempts[key] = append(l.attempts[key], a)
+	if l.remember(a) {
+		kept := l.others[len(l.others)-1].RunDir
+		if err := errors.Join(os.MkdirAll(filepath.Dir(kept), 0o777), os.Rename(r.Dir, kept)); err != nil {
+			return err
+		}
+	}
 	err := history.AppendLines(filepath.Join(l.dir, logFile), a)
 	return errors.Join(err, os.RemoveAll(obsolete))
 }
@@ -155,7 +188,7 @@ func (l *attemptLog) moveBestRun(p plans.Plan, dir string) error {
 func (l *attemptLog) onDisk(key string) []attempt {
 	return slices.DeleteFunc(slices.Clone(l.attempts[key]), func(a attempt) bool {
 		_, err := os.Stat(filepath.Join(l.runDir(a), store.ResultsFile))
-		return err != nil
+		return !a.Hit || err != nil
 	})
 }
 

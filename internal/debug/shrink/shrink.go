@@ -54,7 +54,7 @@ var errNoResults = errors.New("each ended with an error")
 // BatchFunc executes jobs as [pool.Pool.Run] does, and creates their run directories in out.
 type BatchFunc func(ctx context.Context, out string, next func() (pool.Job, bool), done func(pool.Result)) error
 
-// Config describes a search. Only the On callbacks are optional.
+// Config describes a search. Only Other and the On callbacks are optional.
 type Config struct {
 	Plan    plans.Plan      // the plan of the original run
 	Results harness.Results // the results of the original run; the first finding is the violation to preserve
@@ -69,6 +69,8 @@ type Config struct {
 	Violation string
 	// Reproduces reports whether a run found the violation.
 	Reproduces func(harness.Results) bool
+	// Other names the violation of a run that does not reproduce this one, or returns "". It may be nil.
+	Other func(harness.Results) string
 
 	Dir      string    // the output directory
 	Deadline time.Time // no run starts after this time
@@ -92,6 +94,8 @@ type Result struct {
 	IsOneFault bool
 	Runs       int    // the number of runs executed, not counting runs from the log
 	Sites      []Site // the call sites that Plan names
+	// Others are the different violations that the search has met.
+	Others []Other
 	// RunsLeft is an estimate of the runs that completing the search takes. It is 0 unless the deadline has ended the search.
 	RunsLeft int
 }
@@ -376,7 +380,11 @@ func (s *search) repeat(ctx context.Context, p plans.Plan, n int, stop func() bo
 			return
 		}
 		completed++
-		logErr = cmp.Or(logErr, s.log.add(key, r, s.Reproduces(r.Results)))
+		hit, other := s.Reproduces(r.Results), ""
+		if !hit && s.Other != nil {
+			other = s.Other(r.Results)
+		}
+		logErr = cmp.Or(logErr, s.log.add(key, r, hit, other))
 	}
 
 	err = s.RunBatch(ctx, filepath.Join(s.Dir, runsDir), next, done)
@@ -395,6 +403,7 @@ func (s *search) finish(ctx context.Context, smallest plans.Plan, minimal bool) 
 	}
 
 	result := Result{Plan: smallest, Rate: s.log.rate(smallest), Minimal: minimal, Runs: s.runs, Sites: s.namedSites(smallest)}
+	result.Others = s.log.others
 	result.IsOneFault = minimal && s.StopsAtOneFault && len(smallest.Schedule) == 1
 	if result.Rate.Runs == 0 && ctx.Err() == nil && (s.lastErr != nil || minimal) {
 		return Result{}, fmt.Errorf("no run could be completed: %w", cmp.Or(s.lastErr, errNoResults))

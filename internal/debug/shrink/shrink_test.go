@@ -143,6 +143,39 @@ func mustRun(t *testing.T, config Config) Result {
 	return result
 }
 
+func TestKeepsTheClusterThatTheUserHasSet(t *testing.T) {
+	config := newFakeSystem(t, 1, isolatesLeader).config(t.TempDir())
+	config.Plan.Tuning = "snapshots=8"
+	config.Plan.Given = map[string]bool{"nodes": true}
+	for range 2 { // the plan of a run that was repeated has every key
+		folder := store.Folder{Dir: t.TempDir()}
+		err := config.Plan.Save(folder, "")
+		if err == nil {
+			config.Plan, err = plans.Read(folder.Path(store.ReproFile))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if p := mustRun(t, config).Plan; p.Nodes != 5 || len(p.Schedule) != 1 || p.Tuning != "none" {
+		t.Errorf("the result has %s and the tuning %q", p.Size(), p.Tuning)
+	}
+}
+
+func TestKeepsAnotherViolationApart(t *testing.T) {
+	config := newFakeSystem(t, 1, isolatesLeader).config(t.TempDir())
+	config.Other = func(harness.Results) string { return "lost write" }
+	first := mustRun(t, config)
+	resumed := mustRun(t, config)
+	if len(first.Others) != 1 || first.Others[0].Runs < 2 || !slices.Equal(first.Others, resumed.Others) {
+		t.Fatalf("the others are %+v, and after resuming %+v", first.Others, resumed.Others)
+	}
+	if _, err := harness.ReadInfo(first.Others[0].RunDir); err != nil || !isolatesLeader(first.Plan) {
+		t.Errorf("the result is %s: %v", first.Plan.Size(), err)
+	}
+}
+
 func TestKeepsTheClientsThatTheWorkloadNeeds(t *testing.T) {
 	const perNode = 4
 	system := newFakeSystem(t, 1, func(p plans.Plan) bool {

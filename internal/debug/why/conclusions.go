@@ -3,6 +3,8 @@ package why
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/contract/stats"
@@ -25,14 +27,23 @@ type Topic string
 // The topics. Those with conclusions are named as their labels.
 const (
 	AboutViolation Topic = "violation"
+	AboutFirstLook Topic = "first look"
+	AboutOthers    Topic = "others"
 	AboutMoment    Topic = "moment"
 	AboutFaults    Topic = "faults"
 	AboutMessages  Topic = "messages"
 )
 
+// Topics are those with conclusions, in the order in which an analysis reaches them.
+var Topics = []Topic{AboutFirstLook, AboutMoment, AboutFaults, AboutMessages, AboutOthers}
+
 // Conclusions returns what an explanation says about a topic.
 func (e *Explanation) Conclusions(about Topic) []Conclusion {
 	switch about {
+	case AboutFirstLook:
+		return e.firstLookConclusions()
+	case AboutOthers:
+		return e.otherConclusions()
 	case AboutMoment:
 		return e.MomentConclusions()
 	case AboutFaults:
@@ -42,6 +53,36 @@ func (e *Explanation) Conclusions(about Topic) []Conclusion {
 	default:
 		return nil
 	}
+}
+
+// firstLookConclusions says what one replay without each fault has shown.
+func (e *Explanation) firstLookConclusions() (all []Conclusion) {
+	needless := 0
+	for _, f := range e.FirstLook {
+		switch {
+		case f.Need == NotNeeded:
+			needless++
+		case f.Without.Runs == 0:
+			all = append(all, Conclusion{Time: prose.At(f.Began), Text: "without " + f.Name + ", no verdict"})
+		default:
+			all = append(all, Conclusion{
+				Time: prose.At(f.Began), Text: "without " + f.Name + ", no " + e.Violation.Finding.Name,
+				Evidence: "one replay, which may be chance",
+			})
+		}
+	}
+	if needless > 0 {
+		all = append(all, Conclusion{Text: prose.Counted(needless, "fault") + ": not needed", Need: NotNeeded})
+	}
+	return all
+}
+
+// otherConclusions lists the violations that did not count as the analyzed one.
+func (e *Explanation) otherConclusions() (all []Conclusion) {
+	for _, name := range slices.Sorted(maps.Keys(e.Others)) {
+		all = append(all, Conclusion{Text: name + ", in " + prose.Counted(e.Others[name], "replay") + ": not counted"})
+	}
+	return all
 }
 
 // maxUnclear is how many unclear faults are listed individually.
@@ -80,7 +121,11 @@ func (e *Explanation) FaultConclusions() []Conclusion {
 	}
 
 	if untested := e.Violation.Faults - len(e.Faults); untested > 0 && e.Futures > 0 {
-		all = append(all, Conclusion{Text: prose.Counted(untested, "other fault") + ": not tested"})
+		state := ": not tested"
+		if len(e.FirstLook) == e.Violation.Faults {
+			state = ": only the first look"
+		}
+		all = append(all, Conclusion{Text: prose.Counted(untested, "other fault") + state})
 	}
 	if n := counts[NotNeeded]; n > 0 {
 		all = append(all, Conclusion{Text: prose.Counted(n, "other fault") + ": not needed", Need: NotNeeded})

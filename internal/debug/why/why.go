@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/stats"
 	"github.com/capsize-dev/capsize/internal/debug/messages"
+	"github.com/capsize-dev/capsize/internal/debug/shape"
 	"github.com/capsize-dev/capsize/internal/host/store"
 )
 
@@ -38,10 +39,14 @@ type Explanation struct {
 	// Points has every moment from which futures without further faults were run, in order.
 	Points []Point `json:"points,omitempty"`
 	Moment *Moment `json:"moment,omitempty"`
+	// FirstLook has the faults that began before the violation, in order, each after one replay without it.
+	FirstLook []Fault `json:"first_look,omitempty"`
 	// Faults has the faults that began before the violation and have been tested, in order.
 	Faults []Fault `json:"faults,omitempty"`
 	// Messages is nil if no messages were withheld.
 	Messages *Messages `json:"messages,omitempty"`
+	// Others counts the replays that had a different violation instead, by its name.
+	Others map[string]int `json:"others,omitempty"`
 
 	Diagram Diagram `json:"diagram"`
 }
@@ -59,6 +64,8 @@ type Violation struct {
 	// Aliases has the names of the run's other anomalies that count as the same violation. One bug often shows as a stale read in one
 	// history and as a lost write in another.
 	Aliases []string `json:"aliases,omitempty"`
+	// Shapes narrows the finding and each alias to one bug, by their names.
+	Shapes map[string]shape.Shape `json:"shapes,omitempty"`
 	// Faults counts the faults that began before it.
 	Faults int `json:"faults"`
 }

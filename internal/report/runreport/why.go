@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/capsize-dev/capsize/internal/debug/why"
@@ -45,7 +46,13 @@ func whySectionOf(in figure.Input) *whySection {
 		s.Lede = "This is another example than the one above. " + s.Lede
 	}
 
-	groups := []evidenceGroup{{"Faults", e.FaultConclusions()}, {"Moment", e.MomentConclusions()}, {"Messages", e.MessageConclusions()}}
+	groups := []evidenceGroup{
+		{"Faults", e.FaultConclusions()}, {"Moment", e.MomentConclusions()}, {"Messages", e.MessageConclusions()},
+		{"Other violations", e.Conclusions(why.AboutOthers)},
+	}
+	if len(e.Faults) < len(e.FirstLook) { // otherwise, surer answers have replaced it
+		groups = slices.Insert(groups, 0, evidenceGroup{"First look", e.Conclusions(why.AboutFirstLook)})
+	}
 	for _, g := range groups {
 		g.Conclusions = g.Conclusions[:min(len(g.Conclusions), maxConclusions)]
 		for i := range g.Conclusions {

@@ -82,6 +82,8 @@ func recordingPlan(p plans.Plan, test harness.Test) plans.Plan {
 	}
 	p.Build = ""
 	p.Expect = ""
+	p.Keep = nil
+	p.SecretsFrom = ""
 	p.Program = ""
 	p.Require = ""
 	if slices.Contains(test.Require.Guarantees, harness.Converges) { // it adds final reads
