@@ -52,7 +52,7 @@ differences:
       working_directory: /apache-zookeeper-3.9.4-bin
       entrypoint: [/docker-entrypoint.sh]
       command: [zkServer.sh, start-foreground]
-      programs: [bash, chown, gosu, id]
+      programs: [bash, gosu]
   - because: The stand-in has Debian's JVM, and no locales. The names of the server's files are ASCII.
     lacks: {variables: [*path, JAVA_HOME=/opt/java/openjdk, LANG=en_US.UTF-8, "LANGUAGE=en_US:en", LC_ALL=en_US.UTF-8]}
   - because: Debian's package comes with another logger.
