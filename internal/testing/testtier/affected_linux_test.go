@@ -14,13 +14,13 @@ import (
 const (
 	alwaysSelected  = "cmd/capsize "
 	basicDatastores = alwaysSelected + "targets/etcd targets/redis "
-	verdictSuites   = basicDatastores +
-		"workloads harness targets/lww targets/raft cmd/capsize/internal/brokensystems cmd/capsize/internal/quirks "
-	judgePackages  = "internal/judge internal/judge/rules "
-	reportPackages = "internal/report internal/report/runreport "
-	corePackages   = verdictSuites + judgePackages + reportPackages + "checkers harness/record harness/plans nemesis " +
+	verdictSuites   = alwaysSelected + "workloads harness targets/lww targets/raft cmd/capsize/internal/brokensystems "
+	faultTests      = "TestAFault TestAQuirk "
+	judgePackages   = "internal/judge internal/judge/rules "
+	reportPackages  = "internal/report internal/report/runreport "
+	corePackages    = verdictSuites + judgePackages + reportPackages + "checkers harness/record harness/plans nemesis " +
 		"internal/host/store internal/simulation/lockstep internal/nightly internal/compare " +
-		"internal/datastore/sqlclient targets/program "
+		"internal/datastore/sqlclient targets/program targets/etcd targets/redis cmd/capsize/internal/quirks "
 	allPackages = corePackages + "targets/nats targets/postgres"
 )
 
@@ -36,7 +36,9 @@ for dir in ` + allPackages + `; do mkdir -p $dir && echo 'package p' >$dir/p.go;
 for dir in targets/{etcd,redis,nats,postgres}/testdata; do mkdir $dir && touch $dir/suite.yaml; done
 echo 'import _ "example.com/miniature/internal/datastore/sqlclient"' >>targets/postgres/p.go
 edit() { for file; do mkdir -p "$(dirname $file)" && echo >>$file; done; }
-echo -e 'package p\nimport "testing"\nfunc TestANight(*testing.T) {}' >cmd/capsize/internal/quirks/nights_test.go
+for test in night fault quirk; do
+  printf 'package p\nimport "testing"\nfunc TestA%s(*testing.T) {}\n' ${test^} >cmd/capsize/internal/quirks/${test}s_test.go
+done
 edit README.md docs/tutorial.md
 git init
 git add .
@@ -54,8 +56,9 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"a commit", "edit targets/nats/p.go; git commit -am change", "release", basicDatastores + "targets/nats"},
 
 		{"a checker", "edit checkers/p.go", "release", verdictSuites + "checkers"},
-		{"a record", "edit harness/record/p.go", "release", verdictSuites + "harness/record"},
-		{"a fault", "edit nemesis/p.go", "release", verdictSuites + "nemesis"},
+		{"a workload", "edit workloads/p.go", "release", verdictSuites + "targets/etcd targets/redis"},
+		{"a record", "edit harness/record/p.go", "release", verdictSuites + "harness/record targets/etcd"},
+		{"a fault", "edit nemesis/p.go", "release", verdictSuites + faultTests + "nemesis"},
 		{"a rule", "edit internal/judge/rules/p.go docs/reference/rules.md .ci/same-changes", "release", verdictSuites + judgePackages},
 		{"a script", "edit cmd/cli/testdata/script/a.txtar", "release", alwaysSelected + "scripts"},
 		{"a plan key", "edit harness/plans/p.go", "release", alwaysSelected + "harness/plans targets/program scripts manual"},
@@ -69,7 +72,7 @@ func TestCISelectsWhatAChangeCanAffect(t *testing.T) {
 		{"the README", "edit README.md", "release", alwaysSelected + manualGroups},
 		{"the guide for contributors", "edit CONTRIBUTING.md", "release", alwaysSelected + manualGroups},
 		{"two products", "edit checkers/p.go internal/report/p.go", "release", verdictSuites + "checkers " + reportPackages + allGroups},
-		{"a move between two", "git mv nemesis/p.go checkers/q.go; echo 'package p' >nemesis/q.go", "release", verdictSuites + "checkers nemesis"},
+		{"a move between two", "git mv nemesis/p.go checkers/q.go; echo 'package p' >nemesis/q.go", "release", verdictSuites + faultTests + "checkers nemesis"},
 		{"the simulator", "edit internal/simulation/lockstep/p.go", "release", corePackages},
 		{"the ground floor", "edit internal/host/store/p.go", "release", corePackages},
 		{"a name that begins like a product's", "edit internal/reporter.txt", "release", corePackages},
