@@ -59,13 +59,14 @@ func layout(name, summary string, syncReads bool) datastore.Layout {
 // disk, where faults would damage it.
 const classArchive = "/tmp/zookeeper.jsa"
 
-// jarsFirst reorders the class path of Debian's script. A JVM archives no class that comes after a directory in it.
-const jarsFirst = `[ "$(command -v zkServer.sh)" != /usr/share/zookeeper/bin/zkServer.sh ] ||
-  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -cp /usr/share/java/zookeeper.jar:/etc/zookeeper/conf"
+// debianClassPath replaces that of Debian's script, which has no logger. It also begins with a directory, after which a
+// JVM archives no class.
+const debianClassPath = `[ "$(command -v zkServer.sh)" != /usr/share/zookeeper/bin/zkServer.sh ] ||
+  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 `
 
 // archiveScript runs an ensemble of one server for a moment. Its JVM writes the archive when it exits.
-const archiveScript = jarsFirst + `set -e
+const archiveScript = debianClassPath + `set -e
 mkdir /tmp/alone
 echo 1 >/tmp/alone/myid
 printf '%s\n' dataDir=/tmp/alone clientPort=2181 initLimit=5 syncLimit=5 standaloneEnabled=false \
@@ -79,8 +80,8 @@ rm -r /tmp/alone
 `
 
 // startScript names no missing archive, because the JVM would then also do without that of its own classes.
-const startScript = `if [ -f ` + classArchive + ` ]; then
-  ` + jarsFirst + `  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:SharedArchiveFile=` + classArchive + `"
+const startScript = debianClassPath + `if [ -f ` + classArchive + ` ]; then
+  export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:SharedArchiveFile=` + classArchive + `"
 fi
 exec zkServer.sh start-foreground /data/zoo.cfg
 `
