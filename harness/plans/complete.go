@@ -26,6 +26,9 @@ func (c Parts) Resolve(p Plan) (test harness.Test, complete, usual Plan, err err
 const simulatedServerRate = 100
 
 func (c Parts) complete(p Plan) (complete, usual Plan, err error) {
+	if err := p.checkKeep(); err != nil {
+		return p, p, err
+	}
 	p.Program = "" // it is about an earlier run
 	p.Accept = nil
 	p.learnSecrets()

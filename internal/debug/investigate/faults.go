@@ -37,7 +37,8 @@ func (a *analysis) tryWithoutFaults(ctx context.Context, n int) error {
 func (a *analysis) lookAtFaults(ctx context.Context) error {
 	without := experiment{omit: a.omittedFrom(a.end()), ownFirst: true}
 	if a.Horizon.LoadEnd == 0 {
-		without.horizon = wholeRun(a.recorded)
+		// A fault after the violation may be what makes its damage last.
+		without.horizon, without.omit = wholeRun(a.recorded), a.omittedFrom(never)
 	}
 	for _, s := range slices.Backward(injectedBefore(a.recorded.History.Strikes, a.Violation.At+1)) {
 		f := why.Fault{ID: s.ID, Name: faultName(s), Began: s.Began}

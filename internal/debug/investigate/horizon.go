@@ -46,10 +46,14 @@ func (a *analysis) isDuringLoad() bool {
 	return a.Violation.At < cmp.Or(a.recorded.Info.LastLoadTime(), a.recorded.Info.TimeLimit)
 }
 
+// isLasting reports whether the final reads were still anomalous, which a replay without them cannot show.
+func (a *analysis) isLasting() bool {
+	return a.Violation.Shapes[a.Violation.Finding.Name].Duration == shape.Lasting
+}
+
 // findHorizon finds out how early the experiments can end. A shorter replay is cheaper, and cannot fail because of a later fault.
 func (a *analysis) findHorizon(ctx context.Context) error {
-	isLasting := a.Violation.Shapes[a.Violation.Finding.Name].Duration == shape.Lasting // only final reads show that
-	if a.isDuringLoad() && !isLasting {
+	if a.isDuringLoad() && !a.isLasting() {
 		if ok, err := a.tryHorizon(ctx, horizonAfter(a.recorded, a.Violation.At)); ok || err != nil {
 			return err
 		}
@@ -70,7 +74,7 @@ func (a *analysis) findHorizon(ctx context.Context) error {
 		}
 	}
 
-	if a.Horizon.LoadEnd == 0 && isLasting {
+	if a.Horizon.LoadEnd == 0 && a.isLasting() {
 		// The experiments have no fault after the violation. So only a later one has made the damage last.
 		for name, s := range a.Violation.Shapes {
 			s.Duration = ""

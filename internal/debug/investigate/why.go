@@ -119,7 +119,7 @@ func (a *analysis) stages() []stage {
 		{"finding the decisive moment", a.findMoment, why.AboutMoment},
 		{"omitting faults", a.findNeededFaults, why.AboutFaults},
 	}
-	if a.isDuringLoad() { // then one short replay usually makes all others shorter
+	if a.isDuringLoad() && !a.isLasting() { // then one short replay usually makes all others shorter
 		stages[0], stages[1] = stages[1], stages[0]
 	}
 	if isRecovery || a.recorded.Info.Application != nil {

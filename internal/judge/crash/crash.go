@@ -248,10 +248,11 @@ func FromOwnFrame(lines []string) []string {
 			own = i
 		}
 	}
-	for own < len(lines) && firstFrameIn(lines[own:own+1]) == "" {
+	isInTrace := func(i int) bool { return i < len(lines) && !strings.HasPrefix(lines[i], "goroutine ") }
+	for isInTrace(own) && firstFrameIn(lines[own:own+1]) == "" {
 		own++
 	}
-	if own == len(lines) {
+	if !isInTrace(own) {
 		return lines
 	}
 	message := slices.DeleteFunc(slices.Clone(lines[:first]), func(line string) bool {

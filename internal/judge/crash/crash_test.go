@@ -116,3 +116,13 @@ func TestACrashIsDescribedByItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOwnFrameIsNeverThatOfAnotherGoroutine(t *testing.T) {
+	lines := []string{
+		"panic: boom", "", "goroutine 1 [running]:", "panic({0x1, 0x2})", "\t/go/src/runtime/panic.go:783 +0x1", "",
+		"goroutine 2 [select]:", "main.idle()", "\t/src/main.go:9 +0x1",
+	}
+	if got := FromOwnFrame(lines); len(got) != len(lines) {
+		t.Errorf("got %q", got)
+	}
+}
