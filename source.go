@@ -10,6 +10,7 @@ import (
 //go:embed go.mod go.sum
 //go:embed cmd/capsize-node/*.go
 //go:embed internal/contract/disconnect/*.go
+//go:embed internal/contract/diskcopy/*.go
 //go:embed internal/contract/exemption/*.go
 //go:embed internal/contract/project/*.go
 //go:embed internal/node/bridge/*.go

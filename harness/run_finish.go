@@ -10,7 +10,9 @@ import (
 	"github.com/capsize-dev/capsize/harness/consistency"
 	"github.com/capsize-dev/capsize/harness/record"
 	"github.com/capsize-dev/capsize/internal/contract/checking"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
 
@@ -47,6 +49,7 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	options := consistency.CheckOptionsOf(ctx)
 	options.Progress, options.Found = r.watcher.progress, func() { r.found.Store(true) }
 	results := Judge(options.With(checking), recorded, r.test.Workload.Checker, r.test.Budget)
+	r.final.decide(ctx, &results)
 	r.watcher.phase(PhaseStop, "", stoppedBy)
 	if err := stopped(); err != nil && r.lost.Err() == nil {
 		r.test.Log.Warn("could not stop the cluster", "error", err)
@@ -54,7 +57,9 @@ func (r *run) judge(ctx context.Context, failure error, stopped func() error) (R
 	}
 	r.watcher.phase(PhaseReport, "", 0)
 	results.RecognizeBugs(r.test.Target, r.folder)
-	if err := results.Save(r.folder); err != nil {
+	r.final.keep(&results, r.folder)
+	err = wiretap.Keep(r.folder, facts.ProofIndexes(results.Findings))
+	if err := cmp.Or(results.Save(r.folder), err); err != nil {
 		failure = errors.Join(failure, err)
 		results.fail(failure)
 	}

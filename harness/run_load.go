@@ -15,6 +15,7 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/latency"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/contract/responses"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/host/secret"
 	"github.com/capsize-dev/capsize/internal/text/remedy"
 )
@@ -26,6 +27,7 @@ type load struct {
 	recorder *history.Recorder
 	meter    *meter
 	secrets  *secret.Redactor
+	wire     *wiretap.Writer  // nil if the calls are not recorded
 	accesses history.Accesses // only for the readers
 	values   context.Context  // the parent of each call's context; it never ends
 	stage    stage
@@ -163,7 +165,7 @@ func newLoad(test Test, nodes []Node, recorder *history.Recorder, origin time.Ti
 func (l *load) finalLoad(final Generator) *load {
 	next := &load{
 		test: l.test, recorder: l.recorder, meter: l.meter, calls: final, origin: l.origin, stage: finalStage,
-		secrets: l.secrets, values: l.values, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
+		secrets: l.secrets, wire: l.wire, values: l.values, rng: l.rng, stop: make(chan struct{}), closing: l.closing,
 	}
 	for _, w := range l.workers {
 		next.workers = append(next.workers, &worker{
@@ -389,12 +391,13 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 		Process: w.process, Type: history.Invoke, F: call.F, Key: call.Key, Value: call.Value,
 		Node: w.node.Name(), Final: l.stage == finalStage, Recovery: l.stage == recoveryStage,
 	}
-	_, began := l.recorder.Invoke(op)
+	index, began := l.recorder.Invoke(op)
 	l.meter.invoked(w.id)
 	deadline := time.Now().Add(w.timeout)
 	number := w.begin(op, deadline)
 
 	ctx, cancel := context.WithDeadline(l.values, deadline)
+	ctx, tape := wiretap.Start(ctx)
 	var summary *responses.Summary
 	if l.gate != nil {
 		ctx, summary = responses.Collect(ctx)
@@ -420,6 +423,9 @@ func (l *load) call(w *worker, client *Client, call Call) (history.Op, bool) {
 	}
 	_, ended := l.recorder.Complete(op)
 	l.meter.completed(w.id, op, ended-began)
+	if l.wire != nil {
+		l.tap(index, tape, *client, &op)
+	}
 	if !op.Answered() && latency.TimedOut(&history.Pair{Call: began, Return: ended}, w.timeout) {
 		l.extendTimeout(w)
 	}

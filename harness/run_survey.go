@@ -43,6 +43,7 @@ func (r *run) readAgain(ctx context.Context) {
 
 	round := r.nextRound(r.finalReadsAgain())
 	round.meter = &meter{}
+	round.wire = nil
 	round.recorder = history.NewRecorder(io.Discard, round.origin)
 	round.run(ctx)
 	_ = round.recorder.Close() // it has written nothing

@@ -178,7 +178,7 @@ func (a *app) root() *cobra.Command {
 	}
 	for _, readsPlans := range []*cobra.Command{
 		a.runCommand(), a.contractCommand(), a.compareCommand(), a.nightlyCommand(), a.reproCommand(), a.shrinkCommand(), a.exportCommand(),
-		a.whyCommand(), a.debugCommand(), a.initCommand(),
+		a.whyCommand(), a.debugCommand(), a.filesCommand(), a.initCommand(),
 	} {
 		root.AddCommand(a.bindAllow(readsPlans))
 	}

@@ -126,6 +126,9 @@ func (a *app) explain(ctx context.Context, ref string, e explanation, r reading,
 	if ctx.Err() != nil {
 		a.exit = ExitInterrupted
 	}
+	if s.Folder != nil { // it has the requests of the proof
+		res.Dir = s.Folder.Dir
+	}
 	if err := a.presentExplained(res, o); err != nil {
 		return err
 	}

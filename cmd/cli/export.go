@@ -31,7 +31,7 @@ func (a *app) exportCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "export RUN|FILE",
-		Short: "export a run as a history file, a zip archive or a Go test",
+		Short: "export a run as a history file, an archive, a Go test or a bug report",
 		Long: `export converts a run, or any history file that capsize check can read, to one of
 these formats:
 
@@ -39,6 +39,7 @@ these formats:
   edn     the history in Jepsen's format, for Jepsen, Knossos and Elle
   zip     an archive of the whole run, for sharing
   gotest  a Go test that repeats the run and fails if the violation recurs
+  issue   a bug report in Markdown, for maintainers who do not have capsize
 
 Without --to, the format is inferred from the name of the output file. The jsonl
 and edn formats do not include faults; a run stores its faults in faults.jsonl.
@@ -49,6 +50,7 @@ capsize shrink before you export it.`,
 		Example: `  capsize export latest --to edn -o history.edn
   capsize export latest-failed --to zip
   capsize export latest-failed --to gotest -o stale_read_test.go
+  capsize export latest-failed --to issue -o bug.md
   capsize export history.edn --independent --to jsonl | head`,
 		Args: takes(1, 1, "takes one run or history file", "latest --to edn -o history.edn"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -79,6 +81,8 @@ func (a *app) export(ctx context.Context, ref, out string, e export) error {
 		return a.exportZip(ctx, ref, out, e, toStdout)
 	case testForm:
 		return a.exportTest(ctx, ref, out, e)
+	case issueForm:
+		return a.exportIssue(ctx, ref, out, e)
 	}
 	h, err := a.readExport(ref, out, e)
 	if err != nil {
@@ -96,6 +100,9 @@ func (e *export) settle() error {
 	forms := exportForms()
 	if strings.HasSuffix(e.file, "_test.go") {
 		e.to = cmp.Or(e.to, testForm)
+	}
+	if strings.HasSuffix(e.file, ".md") {
+		e.to = cmp.Or(e.to, issueForm)
 	}
 	if e.to == "" {
 		for _, form := range forms {

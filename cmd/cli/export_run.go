@@ -10,17 +10,21 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/debug/gotest"
+	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/series/console"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
 )
 
 // The forms of export that hold more than a history.
 const (
-	zipForm  = "zip"
-	testForm = "gotest"
+	zipForm   = "zip"
+	testForm  = "gotest"
+	issueForm = "issue"
 )
 
-func exportForms() []string { return append(slices.Clone(history.WriteFormats()), zipForm, testForm) }
+func exportForms() []string {
+	return append(slices.Clone(history.WriteFormats()), zipForm, testForm, issueForm)
+}
 
 // exportZip writes a run with everything that the other commands need.
 func (a *app) exportZip(ctx context.Context, ref, out string, e export, toStdout bool) error {
@@ -62,6 +66,32 @@ func (a *app) exportTest(ctx context.Context, ref, out string, e export) error {
 	}
 	if err == nil && e.file != "" {
 		fmt.Fprintf(a.Stderr, "wrote %s\n  do     %s\n", e.file, cmdline.Foreign(gotest.Command(e.file, gotest.Name(s.Want.Anomaly))))
+	}
+	return err
+}
+
+// exportIssue writes a page about the first finding of a run, for the maintainers of its server.
+func (a *app) exportIssue(ctx context.Context, ref, out string, e export) error {
+	in, err := a.inputOf(ctx, ref, out)
+	if err != nil {
+		return err
+	}
+	if len(in.Results.Findings) == 0 {
+		return advice.Refuse("run %s has no violation or anomaly to report", in.Results.Run)
+	}
+
+	// The rest of the page is still worth having.
+	files, err := a.repeater.Files(ctx, ref, out, nil)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		a.Warn(fmt.Errorf("the page does not compare the nodes' files: %w", err))
+	}
+
+	page := runreport.Issue(runreport.GatherIssue(in, files))
+	err = a.writeTo(ctx, e.file, func(w io.Writer) error { _, err := io.WriteString(w, page); return err })
+	if err == nil && e.file != "" {
+		fmt.Fprintf(a.Stderr, "wrote %s; it quotes logs and configuration, so read it before you post it\n", e.file)
 	}
 	return err
 }

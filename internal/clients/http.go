@@ -21,6 +21,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/clients/template"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/httpcall"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/internal/text/prose"
@@ -301,6 +302,8 @@ func roundTrip(by *http.Transport, request *http.Request) (_ *response, location
 	var conn *parse.WatchedConn
 	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { conn = info.Conn.(*parse.WatchedConn) }}
 	ctx := httptrace.WithClientTrace(httpcall.AttachCaller(request.Context()), trace)
+	tape := wiretap.Of(ctx)
+	tape.SentHTTP(request)
 	received, err := by.RoundTrip(request.WithContext(ctx))
 	if err != nil && conn != nil && successLine.MatchString(conn.Head()) { // the headers could not be read
 		return nil, nil, conn.Blame(ctx, err)
@@ -311,6 +314,7 @@ func roundTrip(by *http.Transport, request *http.Request) (_ *response, location
 	defer func() { _ = received.Body.Close() }()
 
 	body, err := io.ReadAll(io.LimitReader(received.Body, longestAnswer+1))
+	tape.ReceivedHTTP(received, body)
 	isSuccess := received.StatusCode/100 == 2
 	switch {
 	case isSuccess && len(body) > longestAnswer:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/internal/clients/template"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -137,7 +138,7 @@ func (r *requester) renewLogin(ctx context.Context, n *nodes.Node) error {
 	if !isDue {
 		return nil
 	}
-	err := r.logInAgain(ctx, n)
+	err := r.logInAgain(wiretap.Without(ctx), n)
 
 	// After a failure, the old credentials get another chance: they may be valid, and a registration cannot be repeated.
 	r.mu.Lock()

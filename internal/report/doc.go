@@ -12,6 +12,7 @@
 //   - layout: what all reports are written with, such as sanitized text, the terminal's printer and templates
 //   - figure: the timelines, charts and diagrams of a run
 //   - aftermath: how the services of a run differ after a fault
+//   - diskreport: how the files of the replicas differ
 //   - runreport: the reports of one run
 //   - comparereport: comparisons
 //   - seriesreport: many runs, and nightly runs

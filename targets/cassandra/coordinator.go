@@ -2,6 +2,7 @@ package cassandra
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -168,10 +170,25 @@ func (c *coordinator) use(ctx context.Context, send func(*gocql.Session) error) 
 	return err
 }
 
+func newQuery(ctx context.Context, s *gocql.Session, level gocql.Consistency, text string, values []any) *gocql.Query {
+	wiretap.Of(ctx).Sent("%s; with the values %s, at %s", text, cells{values}, level)
+	return s.Query(text, values...).Consistency(level)
+}
+
+// cells formats values or rows with what their pointers refer to.
+type cells struct{ list any }
+
+func (c cells) String() string {
+	text, _ := json.Marshal(c.list) // they are numbers and texts
+	return string(text)
+}
+
 // execute sends a statement without a condition.
 func (c *coordinator) execute(ctx context.Context, level gocql.Consistency, statement string, values ...any) error {
 	err := c.use(ctx, func(s *gocql.Session) error {
-		return s.Query(statement, values...).Consistency(level).ExecContext(ctx)
+		err := newQuery(ctx, s, level, statement, values).ExecContext(ctx)
+		wiretap.Of(ctx).Result(err, "done")
+		return err
 	})
 	if errors.As(err, new(*gocql.RequestErrUnavailable)) { // the coordinator counts the live replicas before it sends them a write
 		return harness.NotApplied(err)
@@ -183,7 +200,8 @@ func (c *coordinator) execute(ctx context.Context, level gocql.Consistency, stat
 // between the acceptance of its proposal and the commit.
 func (c *coordinator) transact(ctx context.Context, statement string, values ...any) (isApplied bool, err error) {
 	err = c.use(ctx, func(s *gocql.Session) (err error) {
-		isApplied, err = s.Query(statement, values...).Consistency(gocql.Quorum).MapScanCASContext(ctx, map[string]any{})
+		isApplied, err = newQuery(ctx, s, gocql.Quorum, statement, values).MapScanCASContext(ctx, map[string]any{})
+		wiretap.Of(ctx).Result(err, "[applied] %t", isApplied)
 		return err
 	})
 	return isApplied, err
@@ -193,11 +211,13 @@ func (c *coordinator) transact(ctx context.Context, statement string, values ...
 func selectRows[T any](ctx context.Context, c *coordinator, level gocql.Consistency, columns func(*T) []any, query string, values ...any) ([]T, error) {
 	var all []T
 	err := c.use(ctx, func(s *gocql.Session) error {
-		rows := s.Query(query, values...).Consistency(level).IterContext(ctx)
+		rows := newQuery(ctx, s, level, query, values).IterContext(ctx)
 		for {
 			var row T
 			if !rows.Scan(columns(&row)...) {
-				return rows.Close()
+				err := rows.Close()
+				wiretap.Of(ctx).Result(err, "rows %s", cells{all})
+				return err
 			}
 			all = append(all, row)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 	"github.com/capsize-dev/capsize/targets/containers/containerstest"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -95,5 +97,24 @@ func TestADiskGivesUpItsPrivilegeAndLeavesNoMount(t *testing.T) {
 		}
 	case <-time.After(patience):
 		t.Error("nobody noticed that the disk is gone")
+	}
+}
+
+func TestTheDisksCanBeCopiedWhileAClusterStops(t *testing.T) {
+	t.Parallel()
+	node, _ := forgetful(t, harness.Env{})
+	if err := node.Kill(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	scribbleOn(t, node, "write") // as root, for no other user
+
+	var disks []diskcopy.Disk
+	node.Cluster().CopyDisksIf(func() bool { return true }, 1<<20, func(copied []diskcopy.Disk) { disks = copied })
+	if err := node.Cluster().Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	isWritten := func(f diskcopy.File) bool { return f.Path == "unsynced" && string(f.Content) == "text" }
+	if len(disks) != 1 || disks[0].Error != "" || !slices.ContainsFunc(disks[0].Files, isWritten) {
+		t.Errorf("the copy is %+v", disks)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 )
 
 const (
@@ -63,6 +65,7 @@ func (s *session) logIn(ctx context.Context, conn *grpc.ClientConn) (*string, er
 	}
 
 	ctx = context.WithValue(ctx, sentKey{}, nil) // the caller's own request has not been sent
+	ctx = wiretap.Without(ctx)
 	response, err := pb.NewAuthClient(conn).Authenticate(ctx, &pb.AuthenticateRequest{Name: s.user, Password: s.password})
 	isDisabled := errors.Is(rpctypes.Error(err), rpctypes.ErrAuthNotEnabled) || status.Code(err) == codes.Unimplemented
 	if err != nil && !isDisabled {

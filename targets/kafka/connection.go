@@ -1,7 +1,9 @@
 package kafka
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"net"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -9,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 	"github.com/twmb/franz-go/pkg/sasl"
 
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -42,7 +45,18 @@ func connect(dial nodes.Dialer, mechanism sasl.Mechanism, options ...kgo.Opt) *c
 
 // Request implements kmsg.Requestor. Unlike kgo.Client.Request, it neither chooses a broker nor retries.
 func (c *connection) Request(ctx context.Context, request kmsg.Request) (kmsg.Response, error) {
-	return c.driver.SeedBrokers()[0].Request(ctx, request)
+	response, err := c.driver.SeedBrokers()[0].Request(ctx, request)
+	if tape := wiretap.Of(ctx); tape.IsOn() { // only now does the request have its version
+		tape.Sent("%s %s", kmsg.NameForKey(request.Key()), fieldsOf(request))
+		tape.Result(err, "%s", fieldsOf(response))
+	}
+	return response, err
+}
+
+// fieldsOf uses JSON, because package fmt would print the addresses of optional fields.
+func fieldsOf(message any) []byte {
+	text, _ := json.Marshal(message) // the messages have only plain data
+	return bytes.ReplaceAll(text, []byte(`,"UnknownTags":{}`), nil)
 }
 
 // Close implements io.Closer.

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 )
 
 // producerKind says how records are sent.
@@ -76,6 +77,8 @@ func (c *Client) dialForProducer(ctx context.Context, _, address string) (net.Co
 func produce(ctx context.Context, producer *kgo.Client, name topic, value int64) (offset int64, err error) {
 	record := &kgo.Record{Topic: string(name), Value: encode(ctx, value)}
 	done := make(chan error, 1)
+	tape := wiretap.Of(ctx)
+	tape.Sent("Produce to %s, with the driver's retries: %.*q", name, wiretap.MaxText, record.Value)
 	producer.Produce(ctx, record, func(_ *kgo.Record, err error) { done <- err })
 
 	// ProduceSync would ignore the deadline while an idempotent request is in flight.
@@ -84,6 +87,7 @@ func produce(ctx context.Context, producer *kgo.Client, name topic, value int64)
 		return 0, ctx.Err()
 	case err = <-done:
 	}
+	tape.Result(err, "offset %d", record.Offset)
 	switch {
 	case err != nil:
 		return 0, indeterminate(err)

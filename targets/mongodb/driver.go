@@ -12,7 +12,9 @@ import (
 	"go.mongodb.org/mongo-driver/v2/event"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -41,10 +43,26 @@ func (d dialers) DialContext(ctx context.Context, _, address string) (net.Conn, 
 // commandCounter is the key of a context's *atomic.Int64, which counts the commands that the driver has begun to send with that context.
 type commandCounter struct{}
 
-func countCommand(ctx context.Context, _ *event.CommandStartedEvent) {
-	if sent, isCounted := ctx.Value(commandCounter{}).(*atomic.Int64); isCounted {
-		sent.Add(1)
-	}
+// monitor counts the commands, and notes them with their replies. The driver blanks those of a login.
+var monitor = &event.CommandMonitor{
+	Started: func(ctx context.Context, e *event.CommandStartedEvent) {
+		if sent, isCounted := ctx.Value(commandCounter{}).(*atomic.Int64); isCounted {
+			sent.Add(1)
+		}
+		wiretap.Of(ctx).Sent("to %s: %s", e.ConnectionID, shown(e.Command))
+	},
+	Succeeded: func(ctx context.Context, e *event.CommandSucceededEvent) {
+		wiretap.Of(ctx).Received("%s", shown(e.Reply))
+	},
+	Failed: func(ctx context.Context, e *event.CommandFailedEvent) { wiretap.Of(ctx).Result(e.Failure, "") },
+}
+
+// shown is a document that is formatted only if a tape takes it, and only as far as it does.
+type shown bson.Raw
+
+func (d shown) String() string {
+	text, _ := bsoncore.Document(d).StringN(wiretap.MaxText + 1)
+	return text
 }
 
 // driverOptions turn off all retries. A login without a user is not sent.
@@ -58,7 +76,7 @@ func driverOptions(servers dialers, seeds []string, login product.Login) *option
 		SetRetryWrites(false).
 		SetRetryReads(false).
 		SetMaxAdaptiveRetries(0).
-		SetMonitor(&event.CommandMonitor{Started: countCommand})
+		SetMonitor(monitor)
 	if login.User != "" {
 		chosen.SetAuth(options.Credential{Username: login.User, Password: login.Password, AuthSource: cmp.Or(login.Database, adminDatabase)})
 	}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
@@ -43,7 +45,8 @@ type Client struct {
 	subscription *subscription // nil if none
 
 	mu   sync.Mutex
-	conn *nats.Conn // nil before the first call
+	conn *nats.Conn                   // nil before the first call
+	tape atomic.Pointer[wiretap.Tape] // of the current operation
 }
 
 // Close closes the connection.
@@ -64,8 +67,10 @@ func (c *Client) connected(ctx context.Context) (*nats.Conn, error) {
 		return nil, harness.NotApplied(err)
 	}
 	if c.conn != nil && c.conn.IsConnected() {
+		c.tap(ctx)
 		return c.conn, nil
 	}
+	c.tape.Store(nil) // a new connection begins with the login
 	conn, err := c.connect(ctx)
 	if err != nil {
 		return nil, harness.NotApplied(fmt.Errorf("connect: %w", err))
@@ -74,7 +79,32 @@ func (c *Client) connected(ctx context.Context) (*nats.Conn, error) {
 		c.conn.Close()
 	}
 	c.conn = conn
+	c.tap(ctx)
 	return conn, nil
+}
+
+// tap notes the connection's traffic for an operation, unless the library encrypts it.
+func (c *Client) tap(ctx context.Context) {
+	if c.isSecure || !c.conn.TLSRequired() {
+		c.tape.Store(wiretap.Of(ctx))
+	}
+}
+
+// tappedConn notes each write and read, because the protocol is text.
+type tappedConn struct {
+	net.Conn
+	tape *atomic.Pointer[wiretap.Tape]
+}
+
+func (c tappedConn) Write(data []byte) (int, error) {
+	c.tape.Load().Sent("%s", data)
+	return c.Conn.Write(data)
+}
+
+func (c tappedConn) Read(data []byte) (int, error) {
+	n, err := c.Conn.Read(data)
+	c.tape.Load().Received("%s", data[:n])
+	return n, err
 }
 
 // jetStream returns the API of an open connection. Its error wraps harness.ErrNotApplied.
@@ -94,7 +124,7 @@ func (c *Client) connect(ctx context.Context) (*nats.Conn, error) {
 		limit = max(time.Until(deadline), time.Millisecond)
 	}
 	const nowhere = "nats://127.0.0.1:4222" // ignored by the dialer
-	way := &dialNode{ctx: ctx, dial: c.dial, isSecure: c.isSecure}
+	way := &dialNode{ctx: ctx, dial: c.dial, isSecure: c.isSecure, tape: &c.tape}
 	own := []nats.Option{nats.SetCustomDialer(way), nats.Timeout(limit), nats.NoReconnect(),
 		nats.IgnoreDiscoveredServers(), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {})}
 	conn, err := nats.Connect(nowhere, append(own, c.options...)...)
@@ -109,6 +139,7 @@ type dialNode struct {
 	ctx      context.Context // of the call to connect, which dialNode does not outlive
 	dial     dialer
 	isSecure bool
+	tape     *atomic.Pointer[wiretap.Tape]
 	err      error // of the last attempt
 }
 
@@ -117,8 +148,10 @@ func (d *dialNode) SkipTLSHandshake() bool { return d.isSecure }
 
 func (d *dialNode) Dial(_, _ string) (net.Conn, error) {
 	conn, err := d.dial(d.ctx)
-	d.err = err
-	return conn, err
+	if d.err = err; err != nil {
+		return nil, err
+	}
+	return tappedConn{conn, d.tape}, nil
 }
 
 // entry is the value of a key.

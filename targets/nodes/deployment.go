@@ -48,6 +48,8 @@ type deployment struct {
 	stopping   sync.Once
 	stopErr    error
 
+	beforeClose func(context.Context) // see CopyDisksIf; may be nil
+
 	unjoinedRoles sync.Map // has the name of each role for which Spec.Rejoined has timed out
 }
 
@@ -225,5 +227,8 @@ func (d *deployment) stop(ctx context.Context) error {
 		n.closeKept()
 	}
 	_ = inParallel(d.everyNode(), func(n *Node) error { n.logs.save(ctx); return nil })
+	if d.beforeClose != nil {
+		d.beforeClose(ctx)
+	}
 	return d.host.Close(ctx)
 }

@@ -230,6 +230,9 @@ func (l *nodeLogs) save(ctx context.Context) {
 		n.cluster.env.Log.Warn("cannot save the node's logs", "node", n.name, "error", err)
 		return
 	}
+	if err := n.saveSetup(folder); err != nil {
+		n.cluster.env.Log.Warn("cannot save the node's configuration", "node", n.name, "error", err)
+	}
 	logs := n.made()
 	if n.place.Sandbox != "" {
 		logs = append(logs, process{name: "sandbox", id: n.place.Sandbox})

@@ -61,7 +61,8 @@ type Node struct {
 
 	mu        sync.Mutex // guards what follows
 	processes []process
-	server    Process // as it was last created
+	server    Process   // as it was last created
+	described []Process // the same for all processes
 	kept      map[string]io.Closer
 
 	administered []string // each admin command that has succeeded
@@ -200,7 +201,7 @@ func (n *Node) describeProcesses() []Process {
 
 func (n *Node) create(ctx context.Context, processes []Process) error {
 	n.mu.Lock()
-	n.server = processes[0]
+	n.server, n.described = processes[0], processes
 	n.mu.Unlock()
 
 	for i, p := range processes {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/internal/datastore/product"
 	"github.com/capsize-dev/capsize/targets/nodes"
@@ -168,6 +169,8 @@ func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revisi
 			return err
 		}
 		message := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: []byte(padding.Number(ctx, value))}
+		tape := wiretap.Of(ctx)
+		tape.Sent("basic.publish routing-key=%s mandatory persistent %q", queue, message.Body)
 		confirm, err := s.channel.PublishWithDeferredConfirm("", queue, true, false, message)
 		if err != nil {
 			return err
@@ -175,6 +178,7 @@ func (c *Client) Enqueue(ctx context.Context, queue string, value int64) (revisi
 		if confirmed, _ := confirm.WaitContext(ctx); !confirmed {
 			return errors.New("the broker did not confirm the message")
 		}
+		tape.Received("basic.ack delivery-tag=%d", confirm.DeliveryTag)
 		if len(s.returned) > 0 { // a return comes before its confirm
 			return fmt.Errorf("%w: the broker returned the message: %s", harness.ErrNotApplied, (<-s.returned).ReplyText)
 		}
@@ -189,10 +193,16 @@ func (c *Client) Dequeue(ctx context.Context, queue string) (value int64, found 
 		if err := s.declare(queue); err != nil {
 			return err
 		}
+		tape := wiretap.Of(ctx)
+		tape.Sent("basic.get queue=%s no-ack", queue)
 		message, some, err := s.channel.Get(queue, true)
-		if found = some; found {
-			value, err = parse.PaddedInteger(ctx, message.Body)
+		if found = some; !found {
+			tape.Result(err, "basic.get-empty")
+			return err
 		}
+		tape.Received("basic.get-ok redelivered=%t message-count=%d %q",
+			message.Redelivered, message.MessageCount, message.Body)
+		value, err = parse.PaddedInteger(ctx, message.Body)
 		return err
 	})
 	return value, found, 0, err

@@ -77,6 +77,7 @@ func Start(ctx context.Context, env harness.Env, spec Spec) (*Cluster, error) {
 	for _, name := range names {
 		err = errors.Join(err, c.add(name, env))
 	}
+	replay.SetDisks(c.copyDisks)
 	if err == nil {
 		err = c.launch(ctx)
 	}
@@ -156,6 +157,7 @@ func (c *Cluster) Leader() string {
 
 // Stop kills all nodes, and returns when their programs have returned.
 func (c *Cluster) Stop(ctx context.Context) error {
+	replay.Stop()
 	c.mu.Lock()
 	first := !c.stopped
 	c.stopped = true

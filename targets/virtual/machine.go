@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/simulation/simnet"
 )
 
@@ -74,6 +75,9 @@ func (m *Machine) end(kind harness.EventKind, how string, unsynced bool) {
 	m.how = how
 	n.thaw()
 	m.host.Crash()
+	if lost := m.disk.unsynced(); unsynced && len(lost) > 0 {
+		replay.NotePowerLoss(n.name, lost)
+	}
 	n.disk = m.disk.replace(unsynced)
 	m.stop()
 	n.cluster.event(event)

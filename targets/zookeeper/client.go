@@ -12,6 +12,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
@@ -66,12 +67,21 @@ func (c *Client) Close() error {
 	return nil
 }
 
-func try[T any](ctx context.Context, c *Client, do func(*zk.Conn) (T, error)) (T, error) {
+// try makes a request, which its text describes for a report.
+func try[T any](ctx context.Context, c *Client, text string, do func(*zk.Conn) (T, error)) (T, error) {
 	if err := c.connected(ctx); err != nil {
 		var none T
 		return none, err
 	}
-	return call(ctx, c.session, do)
+	return tapped(ctx, c.session, text, do)
+}
+
+func tapped[T any](ctx context.Context, s *session, text string, do func(*zk.Conn) (T, error)) (T, error) {
+	tape := wiretap.Of(ctx)
+	tape.Sent("%s", text)
+	response, err := call(ctx, s, do)
+	tape.Result(err, "%+v", response)
+	return response, err
 }
 
 // data is the content of a znode.
@@ -80,9 +90,19 @@ type data struct {
 	stat  *zk.Stat
 }
 
+func (d data) String() string { return fmt.Sprintf("%q %+v", d.bytes, d.stat) }
+
+// children lists a znode.
+type children struct {
+	names []string
+	stat  *zk.Stat
+}
+
+func (c children) String() string { return fmt.Sprintf("%+v %v", c.stat, c.names) }
+
 // get reads a znode from the node's own state. If it does not exist, the error is zk.ErrNoNode.
 func (c *Client) get(ctx context.Context, path string) (data, error) {
-	return try(ctx, c, func(conn *zk.Conn) (data, error) {
+	return try(ctx, c, "getData "+path, func(conn *zk.Conn) (data, error) {
 		bytes, stat, err := conn.Get(path)
 		return data{bytes, stat}, err
 	})
@@ -90,7 +110,8 @@ func (c *Client) get(ctx context.Context, path string) (data, error) {
 
 // set changes a znode if it has this version; -1 matches any.
 func (c *Client) set(ctx context.Context, path string, bytes []byte, version int32) (revision int64, err error) {
-	stat, err := try(ctx, c, func(conn *zk.Conn) (*zk.Stat, error) { return conn.Set(path, bytes, version) })
+	text := fmt.Sprintf("setData %s version=%d %.*q", path, version, wiretap.MaxText, bytes)
+	stat, err := try(ctx, c, text, func(conn *zk.Conn) (*zk.Stat, error) { return conn.Set(path, bytes, version) })
 	if err != nil {
 		return 0, err
 	}
@@ -98,7 +119,8 @@ func (c *Client) set(ctx context.Context, path string, bytes []byte, version int
 }
 
 func (c *Client) create(ctx context.Context, path string, bytes []byte) error {
-	_, err := try(ctx, c, func(conn *zk.Conn) (string, error) {
+	text := fmt.Sprintf("create %s %.*q", path, wiretap.MaxText, bytes)
+	_, err := try(ctx, c, text, func(conn *zk.Conn) (string, error) {
 		return conn.Create(path, bytes, 0, zk.WorldACL(zk.PermAll))
 	})
 	return err
@@ -109,7 +131,7 @@ func (c *Client) syncFirst(ctx context.Context) error {
 	if !c.syncReads {
 		return nil
 	}
-	_, err := try(ctx, c, func(conn *zk.Conn) (string, error) { return conn.Sync("/") })
+	_, err := try(ctx, c, "sync /", func(conn *zk.Conn) (string, error) { return conn.Sync("/") })
 	return err
 }
 
@@ -222,11 +244,7 @@ func (c *Client) Members(ctx context.Context, key string) (elements []int64, rev
 	if err := c.syncFirst(ctx); err != nil {
 		return nil, 0, harness.NotApplied(err)
 	}
-	type children struct {
-		names []string
-		stat  *zk.Stat
-	}
-	all, err := try(ctx, c, func(conn *zk.Conn) (children, error) {
+	all, err := try(ctx, c, "getChildren "+c.setPath(key), func(conn *zk.Conn) (children, error) {
 		names, stat, err := conn.Children(c.setPath(key))
 		return children{names, stat}, err
 	})

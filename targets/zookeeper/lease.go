@@ -20,7 +20,7 @@ func (c *Client) Lease(ctx context.Context, key string, length time.Duration) (t
 	if err := c.prepareLease(ctx, timeout); err != nil {
 		return 0, false, harness.NotApplied(err)
 	}
-	_, err = try(ctx, c, func(conn *zk.Conn) (string, error) {
+	_, err = try(ctx, c, "create ephemeral "+c.lockPath(key), func(conn *zk.Conn) (string, error) {
 		return conn.Create(c.lockPath(key), nil, zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
 	})
 	if errors.Is(err, zk.ErrNodeExists) {
@@ -82,10 +82,12 @@ func (c *Client) EndLease(ctx context.Context, key string) error {
 		return err
 	}
 	if !c.session.holds {
-		_, err := call(ctx, c.session, func(conn *zk.Conn) (string, error) { return conn.Sync("/") })
+		_, err := tapped(ctx, c.session, "sync /", func(conn *zk.Conn) (string, error) { return conn.Sync("/") })
 		return cmp.Or(harness.NotApplied(err), harness.ErrConditionFailed)
 	}
-	_, err := call(ctx, c.session, func(conn *zk.Conn) (any, error) { return nil, conn.Delete(c.lockPath(key), -1) })
+	_, err := tapped(ctx, c.session, "delete "+c.lockPath(key), func(conn *zk.Conn) (string, error) {
+		return "ok", conn.Delete(c.lockPath(key), -1)
+	})
 	c.session.holds = err != nil
 	return outcome(err)
 }

@@ -5,13 +5,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // This file tells the credentials that a call takes from a response from the IDs, which lead from a finding to the server's log and must
 // stay readable.
 
 var (
-	// identifierName matches what names an object or its version, in the form that [wordsOf] returns.
+	// identifierName matches what names an object or its version, in the form that [secret.WordsOf] returns.
 	identifierName = regexp.MustCompile(`\b(id|uuid|name|slug|number|location|url|referer|etag|version|revision)$|^if `)
 
 	// fieldBefore matches the name of a parameter or a JSON field, and the start of its value, at the end of a text.
@@ -20,7 +22,7 @@ var (
 	tokenPart = regexp.MustCompile(`(?i)^(?:bearer|basic|token|jwt) +(\S+)$|^[\w.-]+=([^;=][^;]*)`)
 )
 
-func isIdentifierName(name string) bool { return identifierName.MatchString(wordsOf(name)) }
+func isIdentifierName(name string) bool { return identifierName.MatchString(secret.WordsOf(name)) }
 
 // markCredentials sets isCredential in the template's references.
 func (t *Template) markCredentials() {
@@ -34,9 +36,9 @@ func (t *Template) markCredentials() {
 // namesCredential is false for the path .session.user.name, whose last field decides.
 func (r Reference) namesCredential() bool {
 	if r.pick.header != "" {
-		return isCredentialName(r.pick.header)
+		return secret.IsCredentialName(r.pick.header)
 	}
-	return len(r.pick.steps) > 0 && isCredentialName(r.Name[strings.LastIndexByte(r.Name, '.')+1:])
+	return len(r.pick.steps) > 0 && secret.IsCredentialName(r.Name[strings.LastIndexByte(r.Name, '.')+1:])
 }
 
 // sendsAsCredential takes a header of an unknown kind for a credential, unless its value comes from the read of a datatype.
@@ -45,7 +47,7 @@ func (h header) sendsAsCredential(r Reference) bool {
 		return false
 	}
 	isIdentifier := r.Source == FromRead || isIdentifierName(h.name) || isIdentifierName(r.Name)
-	return !isIdempotencyKey(h.name) && (isCredentialName(h.name) || !isIdentifier)
+	return !isIdempotencyKey(h.name) && (secret.IsCredentialName(h.name) || !isIdentifier)
 }
 
 func (t text) hasInCredentialField(r Reference) bool {
@@ -53,7 +55,7 @@ func (t text) hasInCredentialField(r Reference) bool {
 		if p.placeholder != r.Name {
 			continue
 		}
-		if field := fieldBefore.FindStringSubmatch(t[:i].fill(nil)); field != nil && isCredentialName(field[1]) {
+		if field := fieldBefore.FindStringSubmatch(t[:i].fill(nil)); field != nil && secret.IsCredentialName(field[1]) {
 			return true
 		}
 	}
@@ -77,7 +79,7 @@ func (r Reference) CredentialsIn(response Response, values Values) (credentials 
 	_, query, _ := strings.Cut(value, "?")
 	for parameter := range strings.SplitSeq(query, "&") {
 		name, escaped, _ := strings.Cut(parameter, "=")
-		if token, err := url.PathUnescape(escaped); err == nil && token != "" && isCredentialName(name) {
+		if token, err := url.PathUnescape(escaped); err == nil && token != "" && secret.IsCredentialName(name) {
 			credentials = append(credentials, token)
 		}
 	}

@@ -3,6 +3,8 @@ package template
 import (
 	"regexp"
 	"slices"
+
+	"github.com/capsize-dev/capsize/internal/host/secret"
 )
 
 // This file declares which headers make a write idempotent. It lists the names that do, because resending any other write would blame the
@@ -12,7 +14,7 @@ import (
 const IdempotencyValue = "idempotency"
 
 var (
-	// deduplicationName matches a name that says what its header is for, in the form that [wordsOf] returns.
+	// deduplicationName matches a name that says what its header is for, in the form that [secret.WordsOf] returns.
 	deduplicationName = regexp.MustCompile(`idempot|\bidem\b|de ?dup|duplicat|repeatab|\bonce\b|amzn client token`)
 	// messageIDName matches in the same way the ID of a single request.
 	messageIDName = regexp.MustCompile(`\b(request|req|message|msg|operation|op|call|command|event|transaction|txn?|write|mutation|` +
@@ -22,7 +24,7 @@ var (
 )
 
 func isIdempotencyKey(name string) bool {
-	words := wordsOf(name)
+	words := secret.WordsOf(name)
 	return deduplicationName.MatchString(words) || messageIDName.MatchString(words) && !authenticationName.MatchString(words)
 }
 
@@ -34,7 +36,7 @@ func (headers Headers) IdempotencyKeys() []string {
 // PossibleIdempotencyKeys returns the names of the other headers with {value}, except those that clearly identify the caller.
 func (headers Headers) PossibleIdempotencyKeys() []string {
 	return headers.namesOf(func(h header) bool {
-		identifiesCaller := isCredentialName(h.name) || callerName.MatchString(wordsOf(h.name))
+		identifiesCaller := secret.IsCredentialName(h.name) || callerName.MatchString(secret.WordsOf(h.name))
 		return h.uses("value") && !h.isIdempotencyKey && !identifiesCaller
 	})
 }

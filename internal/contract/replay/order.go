@@ -20,6 +20,8 @@ type Order struct {
 	Hold     bool
 	HoldAt   time.Duration
 	HoldNode Name
+	// CopiesDisks writes [DisksFile] before the hold. The history after it may differ.
+	CopiesDisks bool
 
 	// Future, unless it is 0, selects other random numbers from ForkAt on.
 	Future uint64

@@ -6,6 +6,9 @@ import (
 	_ "unsafe" // for linkname
 )
 
+// directory is the directory of the run, as a deterministic simulation reaches it.
+const directory = "/proc/self/fd/3/"
+
 // The race detector does not know that a simulation runs one goroutine at a time, so the functions that use these are not instrumented.
 var (
 	order  Order
@@ -35,6 +38,9 @@ func look() time.Duration {
 	now := time.Duration(time.Now().UnixNano() - origin)
 	if order.Hold && now >= order.HoldAt {
 		order.Hold = false
+		if order.CopiesDisks {
+			copyDisks(now)
+		}
 		hold(now)
 	}
 	if order.Future != 0 && !forked && now >= order.ForkAt {

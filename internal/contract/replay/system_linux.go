@@ -5,9 +5,6 @@ import (
 	"unsafe"
 )
 
-// directory is the directory of the run, as a deterministic simulation reaches it.
-const directory = "/proc/self/fd/3/"
-
 // Load reads the order of this process, if it has one. A simulation calls it before anything else.
 //
 //go:norace

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
 
@@ -137,6 +138,7 @@ func (c *Conn) try(ctx context.Context, node string, send Sender) (reply any, er
 		return nil, err
 	}
 
+	l.tape = wiretap.Of(ctx)
 	err = l.within(ctx, func() (err error) {
 		reply, err = send(l, c.command, c.args...)
 		if l.Err() != nil && textOf(err) == "" {
@@ -200,14 +202,18 @@ func (c *Conn) record(reply any, err error) {
 
 // LastExchange returns the last command and its reply as text. The response is "" if no reply arrived.
 func (c *Conn) LastExchange() (request, response string) {
-	request = c.command
-	for _, arg := range c.args {
-		request += " " + Format(arg)
-	}
+	request = formatCommand(c.command, c.args)
 	if status, isText := c.reply.(string); isText || c.reply == nil {
 		return request, status
 	}
 	return request, Format(c.reply)
+}
+
+func formatCommand(command string, args []any) string {
+	for _, arg := range args {
+		command += " " + Format(arg)
+	}
+	return command
 }
 
 // Format returns an argument or a reply on one line.

@@ -9,6 +9,7 @@ import (
 	driver "github.com/gomodule/redigo/redis"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/targets/nodes"
 )
@@ -18,6 +19,35 @@ import (
 type Line struct {
 	driver.Conn
 	conn *parse.WatchedConn
+	tape *wiretap.Tape // of the current operation; nil during the login
+}
+
+// Do sends a command, and returns its reply.
+func (l *Line) Do(command string, args ...any) (any, error) {
+	l.noteCommand(command, args)
+	return l.noteReply(l.Conn.Do(command, args...))
+}
+
+// Send buffers a command.
+func (l *Line) Send(command string, args ...any) error {
+	l.noteCommand(command, args)
+	return l.Conn.Send(command, args...)
+}
+
+// Receive returns the next reply.
+func (l *Line) Receive() (any, error) { return l.noteReply(l.Conn.Receive()) }
+
+func (l *Line) noteCommand(command string, args []any) {
+	if l.tape.IsOn() {
+		l.tape.Sent("%s", formatCommand(command, args))
+	}
+}
+
+func (l *Line) noteReply(reply any, err error) (any, error) {
+	if l.tape.IsOn() {
+		l.tape.Result(err, "%s", Format(reply))
+	}
+	return reply, err
 }
 
 // open connects to a server, logs in if there are arguments for AUTH, and returns when the server has responded to a PING. Its error

@@ -16,6 +16,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/padding"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 	"github.com/capsize-dev/capsize/internal/text/prose"
 )
@@ -54,6 +55,19 @@ func (c *Client) Close() error {
 	return conn.Close()
 }
 
+// send sends a statement on the open connection.
+func (c *Client) send(ctx context.Context, statement string) ([][]string, error) {
+	tape := wiretap.Of(ctx)
+	tape.Sent("%s", statement)
+	rows, err := c.conn.Query(ctx, statement)
+	if len(rows) == 0 {
+		tape.Result(err, "no rows")
+	} else {
+		tape.Result(err, "rows %v", rows)
+	}
+	return rows, err
+}
+
 // txn is an open transaction. After its first error it sends nothing more, and has no rows.
 type txn struct {
 	ctx    context.Context
@@ -69,7 +83,7 @@ func (t *txn) query(format string, values ...any) (rows [][]string) {
 		}
 	}
 	if t.err == nil {
-		rows, t.err = t.client.conn.Query(t.ctx, fmt.Sprintf(format, values...))
+		rows, t.err = t.client.send(t.ctx, fmt.Sprintf(format, values...))
 	}
 	if t.err != nil {
 		return nil
@@ -118,12 +132,12 @@ func (c *Client) run(ctx context.Context, steps func(*txn)) error {
 		c.conn = conn
 	}
 	t := &txn{ctx: ctx, client: c}
-	_, t.err = c.conn.Query(ctx, c.Dialect.Begin)
+	_, t.err = c.send(ctx, c.Dialect.Begin)
 	steps(t)
 	t.err = harness.NotApplied(t.err)
 	t.query("COMMIT")
 	if errors.Is(t.err, harness.ErrAborted) {
-		if _, err := c.conn.Query(ctx, "ROLLBACK"); err == nil {
+		if _, err := c.send(ctx, "ROLLBACK"); err == nil {
 			return t.err
 		}
 	}

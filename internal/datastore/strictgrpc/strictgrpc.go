@@ -15,9 +15,12 @@ import (
 	"google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/encoding/prototext"
+	protobuf "google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/datastore/parse"
 )
 
@@ -42,6 +45,7 @@ func open(ctx context.Context, kind *grpc.StreamDesc, conn *grpc.ClientConn, met
 	grpc.ClientStream, error,
 ) {
 	s := &stream{codec: codec{CodecV2: encoding.GetCodecV2(proto.Name)}, isUnary: !kind.ServerStreams}
+	s.method, s.tape = method, wiretap.Of(ctx)
 
 	// The library must not judge the number or the size of the messages, because it would hide the server's status.
 	unchecked := *kind
@@ -60,6 +64,28 @@ type stream struct {
 	codec   codec
 	isUnary bool // the server must send exactly one message
 	isDone  bool // that message has been received
+	method  string
+	tape    *wiretap.Tape
+}
+
+// SendMsg implements [grpc.ClientStream].
+func (s *stream) SendMsg(message any) error {
+	if s.tape.IsOn() {
+		s.tape.Sent("%s %s", s.method, describe(message))
+	}
+	return s.ClientStream.SendMsg(message)
+}
+
+// describe does not format a large message, which would take longer than the call.
+func describe(message any) string {
+	m, ok := message.(protobuf.Message)
+	if !ok {
+		return fmt.Sprint(message)
+	}
+	if size := protobuf.Size(m); size > wiretap.MaxText {
+		return fmt.Sprintf("(a message of %d bytes)", size)
+	}
+	return "{" + prototext.MarshalOptions{}.Format(m) + "}"
 }
 
 // RecvMsg implements [grpc.ClientStream].
@@ -68,6 +94,9 @@ func (s *stream) RecvMsg(message any) error {
 		return io.EOF
 	}
 	err := s.receive(message)
+	if s.tape.IsOn() && !errors.Is(err, io.EOF) {
+		s.tape.Result(err, "%s", describe(message))
+	}
 	switch {
 	case !s.isUnary:
 		return err

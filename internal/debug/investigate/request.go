@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/simulation/virtualtime"
 )
@@ -41,6 +42,7 @@ type Request struct {
 	Debug   *DebugOptions
 	Futures *FuturesOptions
 	Repeat  *RepeatOptions
+	Files   *FilesOptions
 }
 
 // WhyOptions configure an explanation.
@@ -61,6 +63,7 @@ type Response struct {
 	Debug   *DebugResult
 	Futures *FuturesResult
 	Repeat  *RepeatResult
+	Files   *diskcopy.Cluster
 }
 
 // Serve carries out a request.
@@ -80,6 +83,8 @@ func Serve(ctx context.Context, subject Subject, request Request) (response Resp
 		response.Futures, err = s.futures(ctx, *request.Futures)
 	case request.Repeat != nil:
 		response.Repeat, err = s.repeat(ctx, *request.Repeat)
+	case request.Files != nil:
+		response.Files, err = s.files(ctx, *request.Files)
 	default:
 		err = errors.New("the request comes from another version of capsize")
 	}

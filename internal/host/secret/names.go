@@ -1,4 +1,4 @@
-package template
+package secret
 
 import (
 	"regexp"
@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	// credentialName matches the name of a header, a parameter or a field that has a credential, in the form that [wordsOf] returns.
+	// credentialName matches the name of a header, a parameter or a field that has a credential, in the form that [WordsOf] returns.
 	credentialName = regexp.MustCompile(`token|secret|session|cookie|credential|passw|passcode|[cx]srf|jwt|bearer|signature|authori[sz]ation|` +
 		`authentic|(api|access|private|auth) ?key|\b(o?auth|sess|sessid|sid|sig|otp|pwd)\b|\b(access|refresh)$`)
 
@@ -14,10 +14,11 @@ var (
 	word      = regexp.MustCompile(`[a-z]+`)
 )
 
-// wordsOf returns a name such as X-Api-Key, api_key or apiKey as lower-case words with spaces between them.
-func wordsOf(name string) string {
+// WordsOf returns a name such as X-Api-Key, api_key or apiKey as lower-case words with spaces between them.
+func WordsOf(name string) string {
 	separated := wordStart.ReplaceAllString(name, "$1 $2")
 	return strings.Join(word.FindAllString(strings.ToLower(separated), -1), " ")
 }
 
-func isCredentialName(name string) bool { return credentialName.MatchString(wordsOf(name)) }
+// IsCredentialName reports whether a header, a variable or a field is named like a credential.
+func IsCredentialName(name string) bool { return credentialName.MatchString(WordsOf(name)) }

@@ -1,4 +1,4 @@
-package virtualtime
+package store
 
 import (
 	"errors"
@@ -19,7 +19,7 @@ func TestPruningKeepsTheCachesThatWereUsedLast(t *testing.T) {
 			}
 		}
 
-		pruneCaches(dir, limit)
+		Prune(dir, limit)
 		kept, _ := os.ReadDir(dir)
 		if len(kept) != want || want > 0 && kept[want-1].Name() != string(rune('a'+want-1)) {
 			t.Errorf("a limit of %d bytes keeps %v, want the first %d", limit, kept, want)

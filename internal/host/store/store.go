@@ -9,7 +9,8 @@
 //	    results.json    the verdict and the data that the reports are built from
 //	    repro.yaml      a plan that repeats the run
 //	    report.html     the report, which is also written as report.md and junit.xml
-//	    nodes/n1/...    the nodes' logs
+//	    nodes/n1/...    the nodes' logs, and their commands and configuration in setup.txt
+//	    wire.jsonl      the requests and responses of the operations that prove a finding
 //	    why.json        what the violation needs, if capsize why has found that out
 //	    messages.jsonl  the messages between the nodes, if capsize why has recorded them
 //	    depends.json    the processor, kernel and files on which the replay of a supervised simulation depends
@@ -49,6 +50,8 @@ const (
 	ReproFile   = "repro.yaml" // the plan that repeats the run
 	ReportFile  = "report.html"
 	NodesDir    = "nodes"
+	SetupFile   = "setup.txt" // in the directory of a node
+	WireFile    = "wire.jsonl"
 
 	// capsize why adds these.
 	WhyFile      = "why.json"

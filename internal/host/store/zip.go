@@ -18,7 +18,7 @@ import (
 // packed are the files of a run that a zip has, as patterns of [path.Match].
 var packed = []string{
 	RunFile, HistoryFile, FaultsFile, EventsFile, ResultsFile, ReproFile, ReportFile, "report.md", "junit.xml", WhyFile,
-	NodesDir + "/*/*.log", NodesDir + "/*/*.log" + nodelog.TimesSuffix,
+	WireFile, NodesDir + "/*/" + SetupFile, NodesDir + "/*/*.log", NodesDir + "/*/*.log" + nodelog.TimesSuffix,
 }
 
 func isPacked(name string) bool {

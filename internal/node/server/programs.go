@@ -31,6 +31,7 @@ const (
 	DiskErrors     = "disk errors"
 	RefusedWrites  = "refused writes"
 	DamageDisk     = "damage disk"
+	CopyDisk       = "copy disk"
 )
 
 // The commands for Machine.SharedDisk.

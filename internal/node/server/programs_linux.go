@@ -49,6 +49,7 @@ func newPrograms(m Machine) *programs {
 }
 
 func (p *programs) commands() map[string]command {
+	var copied diskCopy
 	return map[string]command{
 		MakeProgram:    does(func(_ context.Context, what Program) (any, error) { return nil, p.add(what) }),
 		StartProgram:   does(func(_ context.Context, name string) (any, error) { return nil, p.start(name) }),
@@ -61,6 +62,7 @@ func (p *programs) commands() map[string]command {
 		ProgramLog:     does(func(_ context.Context, part LogPart) (any, error) { return p.read(part) }),
 		ProgramEnds:    does(func(ctx context.Context, _ struct{}) (any, error) { return p.nextEnd(ctx), nil }),
 		EraseFolder:    does(func(ctx context.Context, at string) (any, error) { return nil, Erase(ctx, []string{at}, nil) }),
+		CopyDisk:       does(func(_ context.Context, part DiskPart) (any, error) { return copied.part(part) }),
 		DamageDisk:     does(func(_ context.Context, d Damage) (any, error) { return damage.Apply(d.Dir, d.Request) }),
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/report/runcount"
 	"github.com/capsize-dev/capsize/internal/text/nodelog"
@@ -44,6 +45,8 @@ type Input struct {
 	Search *runcount.Summary // nil unless the run stands for many
 	// LogArrivals says when the lines of Logs arrived, for the nodes for which the run has recorded that.
 	LogArrivals map[string][]nodelog.Arrival
+	// Wire has the requests and responses of the first finding's example, by the index of each operation.
+	Wire map[int]wiretap.Operation
 	// IsAccepted is set if the plan of those runs accepts the findings, and Offers would make it accept the other violations.
 	IsAccepted bool
 	Offers     []Offer

@@ -13,6 +13,8 @@
 //   - changes.go: how the services differ after the fault of a finding
 //   - logs.go, faultlogs.go: the nodes' log lines around an anomaly or a fault
 //   - grid*.go, application.go: the grid and the wording for an application
+//   - wire.go: the requests and responses of an example
+//   - issue*.go: the page for the maintainers of a server
 //   - why.go: the conclusions of `capsize why`
 //   - invariants.go, omission.go, sites.go, tuning.go, unsimulated.go, upgrade.go: the parts that only some runs have
 //   - metrics*.go, served.go, tally.go, losses.go, agreement.go: the metrics, which the page and a comparison both show

@@ -27,6 +27,9 @@ func Explain(w io.Writer, in figure.Input, means func(name string) string, optio
 	for i, a := range r.Findings {
 		p.Line("")
 		p.violation(i+1, a, r, leaders, means(a.Name))
+		if i == 0 {
+			p.exchanges(in)
+		}
 	}
 	p.Line("")
 	if len(r.Findings) == 0 {

@@ -10,8 +10,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/faultname"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/text/cmdline"
@@ -42,7 +44,8 @@ func Gather(res harness.Results) (figure.Input, error) {
 		return in, nil
 	}
 	in.Results.Repro = againCommand(res, in.Info)
-	in.Why, _ = why.Read(folder) // a report can do without it
+	in.Why, _ = why.Read(folder)                                                                    // a report can do without it
+	in.Wire, _ = wiretap.Read(folder, facts.ProofIndexes(res.Findings[:min(len(res.Findings), 1)])) // likewise
 	arrivals := map[string][]nodelog.Arrival{}
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeTranscript(node, figure.MaxLog); err == nil && len(log.Text) > 0 { // a report can do without it

@@ -44,6 +44,7 @@ type Page struct {
 	Cycle         []figure.CycleRow
 	Stack         string // of a crash
 	LastError     string // before that crash
+	Exchanges     []exchange
 	Changes       []Change
 	Steps         []stepRow
 	Invariants    []invariantRow
@@ -133,6 +134,7 @@ func PageOf(in figure.Input) Page {
 			p.Stack = figure.DrawOwnFailure(r.Findings[0], r.Faults, 120, figure.MaxStack)
 		}
 		p.LastError = figure.LastError(in, r.Findings[0])
+		p.Exchanges = exchangesOf(in)
 		p.KnownBugs = knownBugsOf(r)
 		p.InvariantsFirst = figure.InvariantOf(r.Findings[0], r) != nil
 	}

@@ -1,8 +1,10 @@
 package agent
 
 import (
+	"bytes"
 	"context"
 
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
 	"github.com/capsize-dev/capsize/internal/node/server"
 	"github.com/capsize-dev/capsize/internal/node/survey"
 )
@@ -33,4 +35,19 @@ func (c *Client) SyncSharedDisk(ctx context.Context) error {
 func (c *Client) ForgetSharedWrites(ctx context.Context) (bytes int64, err error) {
 	err = c.call(ctx, server.ForgetSharedWrites, nil, &bytes)
 	return bytes, err
+}
+
+// CopyDisk copies a directory of a native node, up to a limit in bytes.
+func (c *Client) CopyDisk(ctx context.Context, dir string, limit int64) (diskcopy.Disk, error) {
+	for encoded := new(bytes.Buffer); ; {
+		var part []byte
+		request := server.DiskPart{Dir: dir, Limit: limit, Offset: encoded.Len()}
+		if err := c.call(ctx, server.CopyDisk, request, &part); err != nil {
+			return diskcopy.Disk{}, err
+		}
+		if len(part) == 0 {
+			return diskcopy.Read[diskcopy.Disk](encoded)
+		}
+		encoded.Write(part)
+	}
 }

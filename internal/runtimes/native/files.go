@@ -3,6 +3,7 @@ package native
 import (
 	"context"
 
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
 	"github.com/capsize-dev/capsize/internal/node/hub"
 	"github.com/capsize-dev/capsize/internal/node/survey"
 	"github.com/capsize-dev/capsize/internal/runtimes/injector"
@@ -21,4 +22,13 @@ func (h *host) SurveyFiles(ctx context.Context, node, _ string, r survey.Request
 // EmptySharedMemory removes the files in a node's /dev/shm.
 func (h *host) EmptySharedMemory(ctx context.Context, node string) error {
 	return h.agents[node].EmptySharedMemory(ctx)
+}
+
+// CopyDisk copies the disk of a node.
+func (h *host) CopyDisk(ctx context.Context, node string, limit int64) diskcopy.Disk {
+	disk, err := h.agents[node].CopyDisk(ctx, hub.Data, limit)
+	if disk.Node = node; err != nil {
+		disk.Error = err.Error()
+	}
+	return disk
 }

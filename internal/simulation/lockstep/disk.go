@@ -136,6 +136,7 @@ func (m *machine) ForgetWrites(context.Context) (int64, error) {
 	m.disk.model.Recreated = m.shared.MoveInode
 	loss, err := m.disk.model.PowerLoss(m.rng)
 	m.hasLostWrites = m.hasLostWrites || loss.Bytes > 0
+	replay.NotePowerLoss(m.name, m.disk.model.LastLoss)
 	m.disk.lostEntries = loss.Entries
 	m.disk.resizedFiles = loss.Resized
 	for _, p := range m.processes {

@@ -5,9 +5,13 @@ package lockstep
 import (
 	"context"
 
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
+	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/node/hub"
 	"github.com/capsize-dev/capsize/internal/node/survey"
 	"github.com/capsize-dev/capsize/internal/runtimes/injector"
+	"github.com/capsize-dev/capsize/internal/simulation/guest/wire"
 )
 
 var _ injector.Files = (*host)(nil)
@@ -28,4 +32,15 @@ func (h *host) EmptySharedMemory(_ context.Context, node string) error {
 	m := h.machine(node)
 	m.stopSupervisor()
 	return m.root.empty(hub.SharedMemory)
+}
+
+// copyDisks takes no lock, because it may be called during a step, before the node has its turn.
+func (h *host) copyDisks() (disks []diskcopy.Disk) {
+	for _, m := range h.machines {
+		disks = append(disks, diskcopy.FromDir(m.name, m.root.path(wire.DataDir), replay.DiskLimit))
+	}
+	if len(h.Spec.Project.Sharers()) > 0 {
+		disks = append(disks, diskcopy.FromDir(project.SharedDisk, sharedDiskDir, replay.DiskLimit))
+	}
+	return disks
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/node/hub"
 	"github.com/capsize-dev/capsize/internal/node/resolver"
 	"github.com/capsize-dev/capsize/internal/runtimes/inimage"
@@ -107,6 +108,7 @@ func (h *host) Open(_ context.Context, job nodes.Job) (map[string]string, error)
 		}
 		h.machines = append(h.machines, m)
 	}
+	replay.SetDisks(h.copyDisks)
 	return nil, h.locateDisks()
 }
 
@@ -245,6 +247,7 @@ func explain(err error, machines []*machine) error {
 
 // Close kills all processes. The mounts and the shared memory disappear when the coordinator exits.
 func (h *host) Close(context.Context) error {
+	replay.Stop()
 	defer h.lock()()
 	var err error
 	for _, m := range h.machines {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/capsize-dev/capsize/internal/contract/project"
+	"github.com/capsize-dev/capsize/internal/contract/replay"
 	"github.com/capsize-dev/capsize/internal/runtimes/injector"
 	"github.com/capsize-dev/capsize/internal/simulation/guest/wire"
 )
@@ -99,6 +100,7 @@ func (m *machine) ForgetSharedWrites(context.Context) (int64, error) {
 	disks.shared.model.MustDiscard = !disks.hasLostWrites
 	loss, err := disks.shared.model.PowerLoss(m.rng)
 	disks.hasLostWrites = disks.hasLostWrites || loss.Bytes > 0
+	replay.NotePowerLoss(project.SharedDisk, disks.shared.model.LastLoss)
 	m.disk.lostEntries += loss.Entries
 	m.disk.resizedFiles += loss.Resized
 	return loss.Bytes, err

@@ -7,7 +7,10 @@
 // concurrent use, and it works only on Linux.
 package powerloss
 
-import "github.com/capsize-dev/capsize/internal/simulation/xattr"
+import (
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
+	"github.com/capsize-dev/capsize/internal/simulation/xattr"
+)
 
 // The parts of st_mode.
 const (
@@ -26,6 +29,8 @@ type Disk struct {
 	NeverTears bool
 	// Recreated, unless it is nil, is called for each removed file that a power loss brings back under a new inode number.
 	Recreated func(oldInode, newInode uint64)
+	// LastLoss says what the latest power loss has done to each file.
+	LastLoss []diskcopy.Change
 
 	path    string
 	ordered bool

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/capsize-dev/capsize/internal/contract/diskcopy"
 )
 
 // Loss describes what a power loss has discarded.
@@ -23,6 +25,8 @@ type Loss struct {
 func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
 	d.captureAllMapped()
 	r := d.chooseSurvivors(rng)
+	d.LastLoss = nil
+	r.listChanges(d.root.dir, "")
 	r.resetModel()
 
 	err := errors.Join(d.readErr, r.restore())
@@ -35,18 +39,14 @@ func (d *Disk) PowerLoss(rng *rand.Rand) (Loss, error) {
 
 // chooseSurvivors decides what is durable after a power loss. It does not touch the real files.
 func (d *Disk) chooseSurvivors(rng *rand.Rand) *recovery {
-	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}}
+	r := &recovery{disk: d, rng: rng, survivors: map[*node]*survivor{}, changed: map[*file]diskcopy.Change{}}
 	r.loseEntries()
 	r.findSurvivors(d.root)
 	for i, f := range r.unsynced {
 		if f.isResized() {
 			r.loss.Resized++
 		}
-		if d.NeverTears {
-			f.loseAll(&r.loss)
-		} else {
-			f.loseUnsynced(rng, &r.loss, r.mustDiscard(f, r.unsynced[i+1:]))
-		}
+		r.loseData(f, r.unsynced[i+1:])
 	}
 	r.loseAttributes()
 	return r
@@ -59,6 +59,7 @@ type recovery struct {
 	loss      Loss
 	survivors map[*node]*survivor
 	unsynced  []*file // the survivors with pending changes
+	changed   map[*file]diskcopy.Change
 	access    access
 }
 

@@ -3,30 +3,26 @@ package virtualtime
 import (
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/simulation/depends"
 )
 
-// The limits of the directory with the lasting caches.
-const (
-	maxCacheBytes = 2 << 30
-	keepUnused    = 30 * 24 * time.Hour
-)
+// maxCacheBytes limits the directory with the lasting caches.
+const maxCacheBytes = 2 << 30
 
 // openCache returns the file behind replay.CacheFD, which the caller closes. For a user without a cache directory, it
 // is in memory, and lasts only for this command.
 func openCache() (*os.File, error) {
 	if path := lastingCache(); path != "" {
 		_ = os.Chtimes(path, time.Time{}, time.Now())  // it may not exist yet
-		pruneCaches(filepath.Dir(path), maxCacheBytes) // for each run, because one night can fill the cache
+		store.Prune(filepath.Dir(path), maxCacheBytes) // for each run, because one night can fill the cache
 		if file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err == nil {
 			return file, nil
 		}
@@ -52,22 +48,3 @@ var lastingCache = sync.OnceValue(func() string {
 	// The name differs for whatever else decides what a simulated program does.
 	return filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, build, depends.Of(nil)))))
 })
-
-// pruneCaches keeps the files that were used last, up to a total size. A run that has one open is not affected.
-func pruneCaches(dir string, limit int64) {
-	var files []fs.FileInfo
-	entries, _ := os.ReadDir(dir) // what stays now is removed another time
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil {
-			files = append(files, info)
-		}
-	}
-	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-
-	for _, file := range files {
-		limit -= file.Size()
-		if limit < 0 || time.Since(file.ModTime()) > keepUnused {
-			_ = os.Remove(filepath.Join(dir, file.Name()))
-		}
-	}
-}

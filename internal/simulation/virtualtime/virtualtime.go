@@ -35,8 +35,10 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/contract/replay"
+	"github.com/capsize-dev/capsize/internal/contract/wiretap"
 	"github.com/capsize-dev/capsize/internal/host/filelock"
 	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/judge/facts"
 	"github.com/capsize-dev/capsize/internal/simulation/runtimerand"
 )
 
@@ -105,7 +107,8 @@ func Run(ctx context.Context, test harness.Test, child Child) (harness.Results, 
 		failure = errors.New(failure.Error())
 	}
 	results.RecognizeBugs(test.Target, l.folder)
-	return results, errors.Join(failure, results.Save(l.folder))
+	trimmed := wiretap.Keep(l.folder, facts.ProofIndexes(results.Findings))
+	return results, errors.Join(failure, trimmed, results.Save(l.folder))
 }
 
 // BuildID returns the id that the linker gave to this program. It is the same for two programs only if they are the

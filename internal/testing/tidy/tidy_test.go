@@ -59,7 +59,7 @@ var commands = []string{"cmd", "internal/series", "internal/debug", "internal/ni
 
 // reportsFrom returns the folders of one renderer, of those above it, and of their users.
 func reportsFrom(name string) []string {
-	renderers := []string{"figure", "reporttest", "aftermath", "runreport", "comparereport", "seriesreport"}
+	renderers := []string{"figure", "reporttest", "aftermath", "diskreport", "runreport", "comparereport", "seriesreport"}
 	folders := append(slices.Clone(commands), "harness/harnesstest")
 	for _, renderer := range renderers[slices.Index(renderers, name):] {
 		folders = append(folders, "internal/report/"+renderer)

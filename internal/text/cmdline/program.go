@@ -46,7 +46,7 @@ func goRun(build *debug.BuildInfo) string {
 
 // Subcommands lists the subcommands that the help may name.
 var Subcommands = []string{
-	"check", "clean", "compare", "completion", "contract", "debug", "demo", "doctor", "explain", "export", "init", "list", "ls", "merge",
+	"check", "clean", "compare", "completion", "contract", "debug", "demo", "doctor", "explain", "export", "files", "init", "list", "ls", "merge",
 	"nightly", "power", "repro", "run", "serve", "show", "shrink", "trust", "version", "why",
 }
 

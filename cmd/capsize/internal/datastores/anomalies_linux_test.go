@@ -12,6 +12,9 @@ import (
 
 	"github.com/capsize-dev/capsize/cmd/capsize/internal/capsizetest"
 	"github.com/capsize-dev/capsize/harness"
+	"github.com/capsize-dev/capsize/harness/history"
+	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/testing/datastoretest"
 	"github.com/capsize-dev/capsize/internal/testing/testtier"
 )
@@ -73,9 +76,23 @@ func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
 		if !strings.Contains(logsOf(t, dir), a.Log) {
 			t.Errorf("no server has logged %q", a.Log)
 		}
+		wantExchanges(t, res, dir)
 		return
 	}
 	t.Errorf("no run shows a %s", a.Shows)
+}
+
+// wantExchanges checks that the datastore's client has noted the messages of a proof.
+func wantExchanges(t *testing.T, res harness.Results, dir string) {
+	t.Helper()
+	isAnswered := func(op record.OpResult) bool { return op.Outcome == history.OK }
+	if !slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return slices.ContainsFunc(f.Ops, isAnswered) }) {
+		return
+	}
+	wire := capsizetest.ReadFile(t, filepath.Join(dir, store.WireFile))
+	if !strings.Contains(wire, `"sent":`) || !strings.Contains(wire, `"received":`) {
+		t.Errorf("the proofs have no request with a response:\n%s", wire)
+	}
 }
 
 func wantValidControl(t *testing.T, a datastoretest.Anomaly) {

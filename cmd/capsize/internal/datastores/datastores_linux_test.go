@@ -38,6 +38,7 @@ func runTrial(t *testing.T, c datastoretest.Trial, runtime string) {
 		t.Errorf("found %v, but no %s: %s", capsizetest.Anomalies(res), c.Shows, res.Reason)
 	}
 
+	wantExchanges(t, res, filepath.Join(out, res.Run))
 	if res.Ops.OK < 20 {
 		t.Errorf("only %d operations succeeded: %s", res.Ops.OK, res.Reason)
 	}
