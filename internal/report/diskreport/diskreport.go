@@ -38,9 +38,12 @@ func Text(in figure.Input, c diskcopy.Cluster, o Options) string {
 	if in.Info.Runtime != harness.VirtualRuntime {
 		moment = "at the end of the run"
 	}
-	lines := layout.Wrap(fmt.Sprintf("%s of %s differed between replicas %s.",
-		prose.Number(len(differences)), prose.Counted(total, "file"), moment), o.Width)
-	lines = append(lines, gaps(c, o)...)
+	files := prose.Counted(total, "file")
+	summary := fmt.Sprintf("%s of %s differed between replicas %s.", prose.Number(len(differences)), files, moment)
+	if !slices.ContainsFunc(replicaSets(in, c.Disks), func(set []diskcopy.Disk) bool { return len(set) > 1 }) {
+		summary = fmt.Sprintf("The disks had %s %s. No node has a replica to compare them with.", files, moment)
+	}
+	lines := append(layout.Wrap(summary, o.Width), gaps(c, o)...)
 
 	losses := o.fit(lossBlocks(c.Losses, o), o.Lines/2, "earlier power loss", "earlier power losses")
 	var blocks [][]string

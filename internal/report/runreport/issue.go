@@ -11,6 +11,7 @@ import (
 
 	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/harness/record"
+	"github.com/capsize-dev/capsize/internal/contract/faultname"
 	"github.com/capsize-dev/capsize/internal/debug/why"
 	"github.com/capsize-dev/capsize/internal/report/diskreport"
 	"github.com/capsize-dev/capsize/internal/report/figure"
@@ -121,7 +122,7 @@ func (p *issue) versions() {
 			where += ". A power loss there keeps only what Linux guarantees, and may tear an unsynced write"
 		}
 	}
-	items = append(items, fmt.Sprintf("Cluster: %s: %s. They ran %s.", nodesText(info), figure.NodeList(info.Nodes), where))
+	items = append(items, fmt.Sprintf("Topology: %s (%s), %s.", nodesText(info), figure.NodeList(info.Nodes), where))
 	if regions := info.Regions.String(); regions != "" {
 		items = append(items, "Regions: "+layout.Clean(regions, 200))
 	}
@@ -162,7 +163,8 @@ func (p *issue) steps() {
 
 	end := layout.Milliseconds(cmp.Or(p.finding.At, math.MaxInt64))
 	var items []string
-	for _, f := range figure.InjectedFaults(r.Faults) {
+	byStart := func(a, b record.FaultResult) int { return cmp.Compare(a.StartMS, b.StartMS) }
+	for _, f := range slices.SortedStableFunc(slices.Values(figure.InjectedFaults(r.Faults)), byStart) {
 		if f.StartMS > end {
 			continue
 		}
@@ -171,6 +173,9 @@ func (p *issue) steps() {
 			when += " to " + layout.TimeAt(*f.EndMS)
 		}
 		item := when + ": " + figure.FaultSentence(f)
+		if f.Effects.Restarts && !f.Effects.LosesUnsynced { // a kill and an orderly stop have the same sentence
+			item += " (" + layout.Clean(faultname.Kind(f.Fault), 40) + ")"
+		}
 		if f.Event != "" {
 			item += ", when " + layout.Clean(f.Event, 200)
 		}
@@ -194,8 +199,9 @@ func (p *issue) experiments() {
 	if e == nil || e.Violation.Finding.Name != p.finding.Name {
 		return
 	}
-	conclusions := e.Conclusions(why.AboutFaults)
-	if len(conclusions) == 0 {
+	introduction, conclusions := "Exact replays that left out faults showed this:", e.Conclusions(why.AboutFaults)
+	if len(e.Faults) < len(e.FirstLook) {
+		introduction = "One exact replay without each fault showed this, which may be chance:"
 		conclusions = e.Conclusions(why.AboutFirstLook)
 	}
 	var items []string
@@ -204,7 +210,7 @@ func (p *issue) experiments() {
 		items = append(items, strings.TrimSuffix(words+"; "+layout.Clean(c.Evidence, 200), "; "))
 	}
 	if items != nil {
-		p.text("Exact replays that left out faults showed this:")
+		p.text(introduction)
 		p.list(items)
 	}
 }
@@ -260,8 +266,12 @@ func (p *issue) logs(first story) {
 		for _, line := range figure.LogLines(p.in, node) {
 			ms := layout.Milliseconds(line.At)
 			rank := near.distance(ms)
-			if !line.HasTime || rank > aroundMS || line.IsContinuation() || seen[line.Statement()] {
+			isFromStart := ms < 0 && p.finding.At > 0 // it would hide the same statement after a restart
+			if !line.HasTime || isFromStart || rank > aroundMS || line.IsContinuation() || seen[line.Statement()] {
 				continue
+			}
+			if strings.Contains(p.finding.Log, line.Text) && p.finding.Crash != "" {
+				continue // the page has this stack already
 			}
 			seen[line.Statement()] = true
 			if nodelog.LevelOf(line.Text) < nodelog.Warning {
@@ -270,8 +280,12 @@ func (p *issue) logs(first story) {
 			lines = append(lines, logLine{Node: node, Text: line.Text, ms: ms, rank: rank})
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b logLine) int { return cmp.Compare(a.rank, b.rank) })
-	lines = lines[:min(len(lines), maxIssueLines)]
+	order := byRank(lines)
+	var kept []logLine
+	for _, i := range slices.Sorted(slices.Values(order[:min(len(order), maxIssueLines)])) {
+		kept = append(kept, lines[i])
+	}
+	lines = kept
 	slices.SortStableFunc(lines, func(a, b logLine) int { return cmp.Compare(a.ms, b.ms) })
 
 	p.Heading("Logs")

@@ -109,13 +109,19 @@ func logsAbout(in figure.Input, about string, leftOut int) string {
 	return about + ". The complete logs are under nodes/ in the run directory."
 }
 
-// fitting returns the lines of the lowest ranks that the page has room for, in their order, and ready to be shown.
-func fitting(lines []logLine) (kept []logLine) {
+// byRank returns the positions of some lines, the lowest rank first.
+func byRank(lines []logLine) []int {
 	order := make([]int, len(lines))
 	for i := range order {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(lines[a].rank, lines[b].rank) })
+	return order
+}
+
+// fitting returns the lines of the lowest ranks that the page has room for, in their order, and ready to be shown.
+func fitting(lines []logLine) (kept []logLine) {
+	order := byRank(lines)
 	n := 0
 	for size := 0; n < min(len(order), maxLogLines) && size < maxLogBytes; n++ {
 		line := &lines[order[n]]
