@@ -12,8 +12,8 @@ var ErrUnsupported = errors.New("unsupported operation")
 // ErrMalformed is wrapped by the error of a client if the server reported success, but its response holds no valid result.
 var ErrMalformed = errors.New("invalid response")
 
-// Transcriber is an optional interface of a [Client], with which a broken [Clause] and the proof of a finding are shown in
-// the terms of the server's protocol.
+// Transcriber is an optional interface of a [Client], with which a broken [Clause] and the proof of a finding are
+// shown in the terms of the server's protocol.
 type Transcriber interface {
 	// LastExchange returns the request and the response of the last call. The response is empty if none arrived. The harness removes
 	// secrets from both, and then shortens them.

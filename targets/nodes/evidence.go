@@ -75,7 +75,8 @@ func describeProcess(text *strings.Builder, p Process) {
 	describeCommand(text, p.Env, slices.Concat(p.Command, p.Args))
 	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
 		content := p.Files[name]
-		if strings.Contains(content, "-----BEGIN") || strings.Contains(content, "\x00") || secret.IsCredentialName(name) {
+		isKeyOrBinary := strings.Contains(content, "-----BEGIN") || strings.Contains(content, "\x00")
+		if isKeyOrBinary || secret.IsCredentialName(name) {
 			content = "(not shown)"
 		}
 		fmt.Fprintf(text, "# its file %s\n%s\n", name, strings.TrimSpace(content))

@@ -1,9 +1,9 @@
 // Package investigate replays a simulated run to find out why it failed.
 //
-// A [Request] asks for one of five things, and [Serve] carries it out: an explanation of a violation (capsize why), a replay
-// under a debugger (capsize debug), a copy of the nodes' files (capsize files),
-// futures that test a fix (capsize repro --futures), or a replay with more environment variables. Both
-// are plain data, so that the command line can pass a request to the Go test that has created a run.
+// A [Request] asks for one of five things, and [Serve] carries it out: an explanation of a violation (capsize why),
+// a replay under a debugger (capsize debug), a copy of the nodes' files (capsize files), futures that test a fix
+// (capsize repro --futures), or a replay with more environment variables. Both are plain data, so that the command line
+// can pass a request to the Go test that has created a run.
 //
 // An explanation comes from experiments. Each one is a full replay with a [replay.Order] that leaves the past unchanged:
 //

@@ -138,14 +138,15 @@ func describeChange(c diskcopy.Change) string {
 	}
 
 	var parts []string
+	number := func(bytes int64) string { return prose.Number(int(bytes)) }
 	if c.Discarded > 0 {
-		parts = append(parts, fmt.Sprintf("%s of %s unsynced B", prose.Number(int(c.Discarded)), prose.Number(int(c.Unsynced))))
+		parts = append(parts, fmt.Sprintf("%s of %s unsynced B", number(c.Discarded), number(c.Unsynced)))
 	}
 	if c.IsTorn {
 		parts = append(parts, "torn")
 	}
 	if c.SizeBefore != c.SizeAfter {
-		parts = append(parts, fmt.Sprintf("size %s → %s", prose.Number(int(c.SizeBefore)), prose.Number(int(c.SizeAfter))))
+		parts = append(parts, fmt.Sprintf("size %s → %s", number(c.SizeBefore), number(c.SizeAfter)))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -44,8 +44,9 @@ func Gather(res harness.Results) (figure.Input, error) {
 		return in, nil
 	}
 	in.Results.Repro = againCommand(res, in.Info)
-	in.Why, _ = why.Read(folder)                                                                    // a report can do without it
-	in.Wire, _ = wiretap.Read(folder, facts.ProofIndexes(res.Findings[:min(len(res.Findings), 1)])) // likewise
+	// A report can do without these.
+	in.Why, _ = why.Read(folder)
+	in.Wire, _ = wiretap.Read(folder, facts.ProofIndexes(res.Findings[:min(len(res.Findings), 1)]))
 	arrivals := map[string][]nodelog.Arrival{}
 	for _, node := range in.Info.Nodes {
 		if log, err := folder.NodeTranscript(node, figure.MaxLog); err == nil && len(log.Text) > 0 { // a report can do without it

@@ -81,7 +81,7 @@ func (p *issue) summary(title string) {
 	f := p.finding
 	sentences := []string{prose.UpperFirst(layout.Sentence(f.Summary)), leaderText(f), layout.Sentence(f.Explanation)}
 	if broken := cmp.Or(f.Breaks(p.in.Results.Promises), f.Guarantee); broken != "" {
-		sentences = append(sentences, fmt.Sprintf("The test expected the guarantee %q", layout.Clean(string(broken), 40)))
+		sentences = append(sentences, `The test expected the guarantee "`+layout.Clean(string(broken), 40)+`"`)
 	}
 	var text string
 	for _, sentence := range sentences {
@@ -106,7 +106,8 @@ func (p *issue) versions() {
 	if serverText(info) == "" || len(info.Roles) > 0 { // capsize could not ask each server
 		for _, node := range representatives(info) {
 			lines := figure.LogLines(p.in, node)
-			if i := slices.IndexFunc(lines, func(l figure.LogLine) bool { return versionLine.MatchString(l.Text) }); i >= 0 {
+			hasVersion := func(l figure.LogLine) bool { return versionLine.MatchString(l.Text) }
+			if i := slices.IndexFunc(lines, hasVersion); i >= 0 {
 				items = append(items, layout.Clean("From the log of "+node+": "+lines[i].Text, 300))
 			}
 		}

@@ -26,7 +26,9 @@ func TestAnIssueHasNothingOfTheMachine(t *testing.T) {
 		Input: withWire(reporttest.Violation(200), "GET k", traces), Setups: map[string]string{"n1": "cd /srv/acme"},
 		PrivateDirs: []string{"/srv/acme", "/", ""}, Hostname: "buildbox-7",
 	})
-	for _, want := range []string{"> GET k", "< …/db/main.go ~/.conf ~/go ~/go on HOST, but /data/root/wal", "cd …"} {
+	for _, want := range []string{
+		"> GET k", "< …/db/main.go ~/.conf ~/go ~/go on HOST, but /data/root/wal", "cd …",
+	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)
 		}

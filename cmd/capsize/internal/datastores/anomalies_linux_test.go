@@ -86,7 +86,8 @@ func wantAnomaly(t *testing.T, a datastoretest.Anomaly) {
 func wantExchanges(t *testing.T, res harness.Results, dir string) {
 	t.Helper()
 	isAnswered := func(op record.OpResult) bool { return op.Outcome == history.OK }
-	if !slices.ContainsFunc(res.Findings, func(f harness.Finding) bool { return slices.ContainsFunc(f.Ops, isAnswered) }) {
+	hasProof := func(f harness.Finding) bool { return slices.ContainsFunc(f.Ops, isAnswered) }
+	if !slices.ContainsFunc(res.Findings, hasProof) {
 		return
 	}
 	wire := capsizetest.ReadFile(t, filepath.Join(dir, store.WireFile))

@@ -27,7 +27,8 @@ func checkIssue(t *testing.T, p project) string {
 	}
 	page := string(text)
 	for _, want := range []string{
-		"3 nodes", "n1 lost power", "> GET /registers/", "< HTTP/1.1 ", "wal.jsonl", "primary.py n1 n2 n3", "BUG=no-fsync",
+		"3 nodes", "n1 lost power", "> GET /registers/", "< HTTP/1.1 ", "wal.jsonl",
+		"primary.py n1 n2 n3", "BUG=no-fsync",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)
