@@ -31,7 +31,7 @@ func (a *app) exportCommand() *cobra.Command {
 	var o output
 	c := &cobra.Command{
 		Use:   "export RUN|FILE",
-		Short: "export a run as a history file, an archive, a Go test or a bug report",
+		Short: "export a run as a history, a zip, a Go test or a bug report",
 		Long: `export converts a run, or any history file that capsize check can read, to one of
 these formats:
 

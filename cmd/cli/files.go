@@ -12,7 +12,6 @@ import (
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/store"
 	"github.com/capsize-dev/capsize/internal/report/diskreport"
-	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/text/shell"
 )
 
@@ -82,17 +81,4 @@ func (a *app) files(ctx context.Context, ref string, texts []string, at *time.Du
 	}
 	fmt.Fprintln(a.Stderr, "wrote", shell.Path(dir))
 	return nil
-}
-
-// inputOf returns what the reports of a stored run are made from.
-func (a *app) inputOf(ctx context.Context, ref, out string) (figure.Input, error) {
-	folder, err := a.records.FolderOf(out, ref)
-	if err != nil {
-		return figure.Input{}, err
-	}
-	res, err := a.records.ResultsOf(ctx, folder)
-	if err != nil {
-		return figure.Input{}, err
-	}
-	return a.records.Gather(res)
 }

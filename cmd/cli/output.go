@@ -16,6 +16,7 @@ import (
 	"github.com/capsize-dev/capsize/harness/history"
 	"github.com/capsize-dev/capsize/internal/contract/advice"
 	"github.com/capsize-dev/capsize/internal/host/store"
+	"github.com/capsize-dev/capsize/internal/report/figure"
 	"github.com/capsize-dev/capsize/internal/report/layout"
 	"github.com/capsize-dev/capsize/internal/report/runreport"
 	"github.com/capsize-dev/capsize/internal/series/console"
@@ -138,4 +139,17 @@ func replaceWith(ctx context.Context, path string, write func(io.Writer) error) 
 // roundedBudget rounds an estimate up to whole minutes.
 func roundedBudget(estimate time.Duration) time.Duration {
 	return estimate.Truncate(time.Minute) + time.Minute
+}
+
+// inputOf returns what the reports of a stored run are made from.
+func (a *app) inputOf(ctx context.Context, ref, out string) (figure.Input, error) {
+	folder, err := a.records.FolderOf(out, ref)
+	if err != nil {
+		return figure.Input{}, err
+	}
+	res, err := a.records.ResultsOf(ctx, folder)
+	if err != nil {
+		return figure.Input{}, err
+	}
+	return a.records.Gather(res)
 }

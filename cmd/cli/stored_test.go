@@ -126,9 +126,14 @@ func exitsOf(t *testing.T, dir string) string {
 		_, exit := command(t, name, dir)
 		line += fmt.Sprintf(", %s %d", name, exit)
 	}
-	for _, form := range exportForms() {
+	for _, form := range slices.DeleteFunc(exportForms(), func(form string) bool { return form == issueForm }) {
 		_, exit := command(t, "export", dir, "--to", form, "-o", filepath.Join(t.TempDir(), "run"))
 		line += fmt.Sprintf(", %s %d", form, exit)
+	}
+
+	// No release has this form yet, so it is not in the list.
+	if page, exit := command(t, "export", dir, "--to", issueForm); (exit == 0) != (len(res.Findings) > 0) {
+		t.Errorf("the issue of a run with %d findings exits with %d: %s", len(res.Findings), exit, page)
 	}
 	return line
 }

@@ -26,7 +26,7 @@ type commandGroup struct {
 // mainCommands are those of the overview, in the order in which they are used. The topic "commands" lists the others too.
 var mainCommands = []commandGroup{
 	{"Test your server, once or every night:", []string{"demo", "init", "run", "nightly", "serve"}},
-	{"Reproduce and fix a bug:", []string{"repro", "shrink", "why", "debug", "files", "export"}},
+	{"Reproduce and fix a bug:", []string{"repro", "shrink", "why", "debug", "export"}},
 	{"Choose a datastore:", []string{"compare", "list"}},
 }
 

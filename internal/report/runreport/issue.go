@@ -100,16 +100,21 @@ func (p *issue) versions() {
 	items := []string{"Server: " + layout.Clean(cmp.Or(serverText(info), info.Target), 200)}
 	for _, name := range slices.Sorted(maps.Keys(info.Versions)) {
 		if strings.HasPrefix(name, "image ") || strings.HasSuffix(name, " sha256") {
-			items = append(items, layout.Clean(prose.UpperFirst(name)+": "+info.Versions[name], 300))
+			label := strings.Replace(name, " sha256", "'s executable, SHA-256", 1)
+			items = append(items, layout.Clean(prose.UpperFirst(label)+": "+info.Versions[name], 300))
 		}
 	}
 	if serverText(info) == "" || len(info.Roles) > 0 { // capsize could not ask each server
+		known := len(items)
 		for _, node := range representatives(info) {
 			lines := figure.LogLines(p.in, node)
 			hasVersion := func(l figure.LogLine) bool { return versionLine.MatchString(l.Text) }
 			if i := slices.IndexFunc(lines, hasVersion); i >= 0 {
 				items = append(items, layout.Clean("From the log of "+node+": "+lines[i].Text, 300))
 			}
+		}
+		if len(items) == known && info.Versions["server"] == "" {
+			items = append(items, "Version: the server did not report or log one")
 		}
 	}
 
