@@ -44,7 +44,7 @@ func (r *run) measureFailover(ctx context.Context) error {
 			break
 		}
 	}
-	r.info.FailoverTime = longest
+	r.info.FailoverTime, r.info.StartupTime = longest, r.startTime
 	return nil
 }
 

@@ -23,6 +23,15 @@ func (p Plan) WithMeasuredFailover(measured time.Duration) Plan {
 	return p
 }
 
+// WithMeasuredStartup returns the plan with the time that its cluster took to start, if that lengthens a swarm.
+func (p Plan) WithMeasuredStartup(measured time.Duration) Plan {
+	const slow = 4 * time.Second
+	if p.Startup == 0 && measured >= slow {
+		p.Startup = measured.Truncate(time.Second)
+	}
+	return p
+}
+
 // sizedForFailover lengthens the usual faults of a user's server, so that each outlasts a failover.
 func (p Plan) sizedForFailover(usual Plan) Plan {
 	duration := p.Failover * 3 / 2 // the actual durations vary by 30%

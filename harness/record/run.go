@@ -88,6 +88,8 @@ type RunInfo struct {
 	// FailoverTime is the result of harness.Test.MeasureFailover: the longest time for which the partition of one node stopped the writes of the
 	// others. It is harness.MaxFailoverTime if they did not resume, and 0 if nothing was measured.
 	FailoverTime time.Duration `json:"failover_time_ns,omitempty"`
+	// StartupTime is how long the cluster took to start. Only a run with a FailoverTime has it.
+	StartupTime time.Duration `json:"startup_time_ns,omitempty"`
 	// ExpectedFailover is the target's harness.About.Failover, but at least 5 s. Earlier releases did not record it.
 	ExpectedFailover time.Duration `json:"expected_failover_ns,omitempty"`
 	// LeftOut has the operations of the workload that the run did not use. They are not among Kinds.

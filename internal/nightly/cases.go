@@ -70,7 +70,7 @@ func Tests(ctx context.Context, r *runner.Runner, repeated []plans.Repeated) (_ 
 func sizeFaults(ctx context.Context, r *runner.Runner, cases []Test) error {
 	for i, c := range cases {
 		sized, err := r.SizeFaultsOfBatch(ctx, c.given)
-		if err == nil && sized.Failover != c.given.Failover {
+		if err == nil && (sized.Failover != c.given.Failover || sized.Startup != c.given.Startup) {
 			sized.Seed = c.series.Plan.Seed
 			cases[i].series, err = r.Series(sized)
 		}

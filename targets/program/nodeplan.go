@@ -103,6 +103,7 @@ func (np *nodePlan) about(runtimes []string) harness.About {
 		about.SurvivesDiskLoss = "the plan"
 	}
 	about.Failover = np.plan.Failover
+	about.Startup = max(about.Startup, np.plan.Startup)
 	about.Invariants = np.invariants(np.plan.Checks)
 	if len(np.plan.Calls) == 0 && len(np.promises) > 0 && np.promises[0].Includes(harness.ReadUncommitted) {
 		about.Recommended.Workload = "list-append"

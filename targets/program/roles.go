@@ -147,6 +147,7 @@ func (s *roleSet) About() harness.About {
 	about.Summary = "your own servers, in " + prose.Counted(len(s.roles), "role")
 	about.Runtimes = runtimesOf(s.roles)
 	about.Failover = s.plan.Failover
+	about.Startup = max(about.Startup, s.plan.Startup)
 	about.Invariants = s.speaker.invariants(s.plan.Checks)
 	about.Settings = nil
 	about.AdminCommands = nil

@@ -45,13 +45,19 @@ func (r *Runner) SizeFaults(ctx context.Context, given plans.Plan, out string) (
 	}
 
 	memo := failoverMemoOf(run)
-	measured := memo.read()
-	if measured == 0 {
-		if measured, err = r.measure(ctx, run, out); measured == 0 {
+	times := memo.read()
+	if times.Failover == 0 {
+		if times, err = r.measure(ctx, run, out); times.Failover == 0 {
 			return given, err
 		}
-		memo.write(measured)
+		memo.write(times)
 	}
+
+	// The start of real processes varies, and every shard of a night must have the same plan.
+	if series, err := r.Series(given); err == nil && series.HasSwarms() && run.Test.Runtime == harness.VirtualRuntime {
+		given = given.WithMeasuredStartup(times.Startup)
+	}
+	measured := times.Failover
 
 	if measured >= harness.MaxFailoverTime {
 		text := remedy.Textf("the cluster did not fail over within %s; if it needs longer, set %s", prose.HowLong(measured), remedy.Set("failover"))
@@ -103,7 +109,10 @@ func (r *Runner) measurement(given plans.Plan) (run Resolved, isPossible bool) {
 	return run, err == nil && run.Plan.Nodes > 1 && run.Test.Workload.Contract != nil && !harness.AboutOf(run.Test.Target).NoContract
 }
 
-func (r *Runner) measure(ctx context.Context, run Resolved, out string) (time.Duration, error) {
+// timing is the result of a measurement.
+type timing struct{ Failover, Startup time.Duration }
+
+func (r *Runner) measure(ctx context.Context, run Resolved, out string) (timing, error) {
 	res, err := r.Run(ctx, run, out)
 	var info harness.RunInfo
 	if res.Dir != "" {
@@ -112,16 +121,16 @@ func (r *Runner) measure(ctx context.Context, run Resolved, out string) (time.Du
 
 	switch {
 	case info.FailoverTime == 0 && (err != nil || res.Verdict == harness.Invalid), ctx.Err() != nil:
-		return 0, FailedStart{res, err}
+		return timing{}, FailedStart{res, err}
 	case res.Verdict == harness.Invalid:
 		fmt.Fprintf(r.Display.Log(), "the run that measured the failover has a violation; see %s\n", res.Dir)
 	case res.Dir != "":
 		r.Display.Warn(os.RemoveAll(res.Dir))
 	}
-	return info.FailoverTime, nil
+	return timing{info.FailoverTime, info.StartupTime}, nil
 }
 
-// failoverMemo is the file that holds a measured failover time, or "" if there is no cache.
+// failoverMemo is the file that holds a [timing], or "" if there is no cache.
 type failoverMemo string
 
 // memoLifetime limits the effect of a change in a server that capsize does not build, which it cannot see.
@@ -143,29 +152,30 @@ func failoverMemoOf(run Resolved) failoverMemo {
 	return failoverMemo(filepath.Join(cache, "capsize", "failover", fmt.Sprintf("%x", sha256.Sum256(identity))))
 }
 
-// read returns 0 if there is no recent measurement.
-func (m failoverMemo) read() time.Duration {
+// read returns the zero value if there is no recent measurement.
+func (m failoverMemo) read() (measured timing) {
 	if info, err := os.Stat(string(m)); err != nil || time.Since(info.ModTime()) > memoLifetime {
-		return 0
+		return measured
 	}
 	text, _ := os.ReadFile(string(m))
-	measured, _ := time.ParseDuration(string(text))
+	_ = json.Unmarshal(text, &measured)
 	return measured
 }
 
 // write also removes the memos that have expired. If it fails, the next command measures again.
-func (m failoverMemo) write(measured time.Duration) {
+func (m failoverMemo) write(measured timing) {
 	if m == "" {
 		return
 	}
 	dir := filepath.Dir(string(m))
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
-		if path := filepath.Join(dir, entry.Name()); failoverMemo(path).read() == 0 {
+		if path := filepath.Join(dir, entry.Name()); failoverMemo(path).read().Failover == 0 {
 			_ = os.Remove(path)
 		}
 	}
 	if os.MkdirAll(dir, 0o755) == nil {
-		_ = os.WriteFile(string(m), []byte(measured.String()), 0o644)
+		text, _ := json.Marshal(measured) // it has only numbers
+		_ = os.WriteFile(string(m), text, 0o644)
 	}
 }

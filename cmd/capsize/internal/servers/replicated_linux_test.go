@@ -2,9 +2,12 @@ package servers
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/capsize-dev/capsize/harness"
 	"github.com/capsize-dev/capsize/internal/text/exitcode"
 )
 
@@ -108,4 +111,24 @@ mismatch_if: ^412`)
 	p.typed(run+"--env BUG=1 --without cas", exitcode.Valid)
 	p.typed("capsize contract --allow-command --env BUG=1", exitcode.Violation,
 		"✗ A compare-and-set that expects the previous value")
+}
+
+func TestAServerThatIsSlowToStartGetsLongerSwarms(t *testing.T) {
+	t.Parallel()
+	lengths := map[string]time.Duration{}
+	for _, delay := range []string{"0", "9"} {
+		p := replicatedProject(t, "", "")
+		p.write("capsize.yaml", "run: sh -c 'sleep $DELAY; exec python3 {here}/quorum.py"+withPeers+"'\nspeaks: http\n")
+		// The verdict does not matter, and a low rate saves time.
+		p.typed("capsize run --allow-command --runtime simulation --nemesis swarm --seed 1 --rate 5 --env DELAY="+delay+
+			"; true", 0)
+		info, err := harness.ReadInfo(filepath.Join(p.dir, "results/runs/latest"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		lengths[delay] = info.TimeLimit
+	}
+	if lengths["9"] != 4*lengths["0"] {
+		t.Errorf("by the seconds of delay, the runs last %v", lengths)
+	}
 }
