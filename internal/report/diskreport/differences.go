@@ -127,7 +127,7 @@ func (d *difference) lines(o Options) []string {
 	note := ""
 	common, isKnown := d.commonPrefix()
 	if isKnown && common > 0 {
-		note = fmt.Sprintf(" (the same for %s B)", prose.Number(common))
+		note = fmt.Sprintf(" (the first %s B are equal)", prose.Number(common))
 	}
 	lines := []string{clipPath(d.path, o.Width-len(note)) + note}
 

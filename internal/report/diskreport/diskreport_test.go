@@ -42,7 +42,7 @@ var split = diskcopy.Cluster{
 func TestTheFileOfTheKeyComesFirstWithWhatEachReplicaHas(t *testing.T) {
 	const want = `3 of 4 files differed between replicas at 2.000 s.
 
-o/k7/meta (the same for 6 B)
+o/k7/meta (the first 6 B are equal)
   n1  19 B  "version-new"
   n2  19 B  "version-old"
   n3  19 B  "version-new"

@@ -46,6 +46,8 @@ example.com/db/members.(*Set).Promote(0x0)
 
 	for before, want := range map[string]string{
 		rejected + "FATAL the job has failed\n":         "n2 had just logged: change rejected: too many learners",
+		strings.Replace(rejected, "error", "warn", 1):   "n2 had just logged: change rejected: too many learners",
+		`{"level":"warn","msg":"slow disk"}` + "\n":     "",
 		rejected + strings.Repeat("INFO served\n", 100): "",
 	} {
 		in := Input{Logs: map[string][]byte{"n1": []byte("ERROR no leader\n"), "n2": []byte(before + stack)}}

@@ -28,8 +28,9 @@ func LastError(in Input, f harness.Finding) string {
 		return nodelog.Marker(l.Text) != "" && strings.Contains(header, l.Text)
 	})
 	for _, line := range slices.Backward(lines[max(failure-errorWithin, 0):max(failure, 0)]) {
-		// A fatal line is the logger's own record of the panic.
-		if nodelog.LevelOf(line.Text) == nodelog.Error {
+		// A fatal line is the logger's own record of the panic. etcd logs a failed command as a warning with an error.
+		level := nodelog.LevelOf(line.Text)
+		if level == nodelog.Error || level == nodelog.Warning && strings.Contains(line.Text, `"error":`) {
 			return layout.Clean(node+" had just logged: "+line.Message(), layout.MaxLineLength)
 		}
 	}

@@ -85,7 +85,8 @@ func (p *issue) summary(title string) {
 	}
 	var text string
 	for _, sentence := range sentences {
-		if sentence = strings.TrimSuffix(sentence, "."); sentence != "" && sentence != title {
+		sentence = strings.TrimSuffix(strings.TrimPrefix(sentence, title+". "), ".")
+		if sentence != "" && sentence != title {
 			text += sentence + ". "
 		}
 	}
@@ -178,10 +179,7 @@ func (p *issue) steps() {
 		if f.EndMS != nil {
 			when += " to " + layout.TimeAt(*f.EndMS)
 		}
-		item := when + ": " + figure.FaultSentence(f)
-		if f.Effects.Restarts && !f.Effects.LosesUnsynced { // a kill and an orderly stop have the same sentence
-			item += " (" + layout.Clean(faultname.Kind(f.Fault), 40) + ")"
-		}
+		item := when + ": " + faultForOthers(f)
 		if f.Event != "" {
 			item += ", when " + layout.Clean(f.Event, 200)
 		}
@@ -197,6 +195,18 @@ func (p *issue) steps() {
 	p.text("These faults were injected before the problem appeared:")
 	p.list(items)
 	p.experiments()
+}
+
+// faultForOthers describes a fault without the syntax of its name.
+func faultForOthers(f record.FaultResult) string {
+	sentence := figure.FaultSentence(f)
+	switch {
+	case sentence == figure.FaultText(f) && f.Detail != "":
+		return layout.Clean(f.Detail, layout.MaxLineLength)
+	case f.Effects.Restarts && !f.Effects.LosesUnsynced: // a kill and an orderly stop have the same sentence
+		return sentence + " (" + layout.Clean(faultname.Kind(f.Fault), 40) + ")"
+	}
+	return sentence
 }
 
 // experiments adds what capsize why has found out about the faults.
@@ -256,7 +266,8 @@ func (p *issue) proof(first story) {
 	}
 }
 
-// logs quotes each statement of a node once. Warnings and errors come first, and then the lines nearest to the story.
+// logs quotes each statement of a node once, where it occurs last. If they do not all fit, warnings and errors are
+// preferred, and then the lines nearest to the story.
 func (p *issue) logs(first story) {
 	near := moments{layout.Milliseconds(p.finding.At)}
 	for _, row := range first.Rows {
@@ -268,11 +279,11 @@ func (p *issue) logs(first story) {
 
 	var lines []logLine
 	for _, node := range slices.Sorted(maps.Keys(p.in.Logs)) {
-		seen := map[string]bool{}
-		for _, line := range figure.LogLines(p.in, node) {
+		seen, start := map[string]bool{}, len(lines)
+		for _, line := range slices.Backward(figure.LogLines(p.in, node)) {
 			ms := layout.Milliseconds(line.At)
 			rank := near.distance(ms)
-			isFromStart := ms < 0 && p.finding.At > 0 // it would hide the same statement after a restart
+			isFromStart := ms < 0 && p.finding.At > 0
 			if !line.HasTime || isFromStart || rank > aroundMS || line.IsContinuation() || seen[line.Statement()] {
 				continue
 			}
@@ -285,6 +296,7 @@ func (p *issue) logs(first story) {
 			}
 			lines = append(lines, logLine{Node: node, Text: line.Text, ms: ms, rank: rank})
 		}
+		slices.Reverse(lines[start:])
 	}
 	order := byRank(lines)
 	var kept []logLine
