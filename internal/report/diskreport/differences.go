@@ -72,7 +72,7 @@ func compare(in figure.Input, c diskcopy.Cluster, o Options) (all []difference, 
 	return all, total
 }
 
-// replicaSets groups the disks by the roles of their nodes. A disk that belongs to no node is alone.
+// replicaSets groups the disks by the roles of their nodes. It leaves out a disk that several nodes share.
 func replicaSets(in figure.Input, disks []diskcopy.Disk) (sets [][]diskcopy.Disk) {
 	groups := [][]string{in.Info.Nodes}
 	if len(in.Info.Roles) > 0 {
